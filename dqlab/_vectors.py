@@ -3,10 +3,11 @@
 LLVM turns a vector of eight float32 or four float64 into what the processor has, whatever that is.
 """
 
+import contextlib
 import functools
 import hashlib
 import inspect
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -21,7 +22,7 @@ LANES = {types.float32: ir.VectorType(ir.FloatType(), 8), types.float64: ir.Vect
 
 
 def in_registers(function: Callable[..., Any]) -> Any:
-    """An intrinsic whose name changes with the files that write it, so that no kernel is kept that older ones wrote."""
+    """An intrinsic whose name changes with the files that write it, its own and this one, so that no kernel is kept that older ones wrote."""
     sources = Path(inspect.getfile(function)).read_bytes() + Path(__file__).read_bytes()
 
     @functools.wraps(function)
@@ -72,3 +73,47 @@ def call(builder: Any, name: str, result: Any, *arguments: Any) -> Any:
 def pointer(builder: Any, data: Any, at: Any, vector: Any) -> Any:
     """Where the vector that begins with number `at` lies."""
     return builder.bitcast(builder.gep(data, [at]), vector.as_pointer())
+
+
+def load(builder: Any, array: Any, at: Any, vector: Any) -> Any:
+    """The vector that begins with number `at` of an array."""
+    return builder.load(pointer(builder, array.data, at, vector), align=1)
+
+
+def store(builder: Any, value: Any, array: Any, at: Any) -> None:
+    """A vector into an array, from number `at` on."""
+    builder.store(value, pointer(builder, array.data, at, value.type), align=1)
+
+
+def opened(context: Any, builder: Any, signature: Any, arguments: Any) -> list[Any]:
+    """The arguments of an intrinsic; arrays among them have `data` and `nitems`."""
+    return [
+        context.make_array(kind)(context, builder, value) if isinstance(kind, types.Array) else value
+        for kind, value in zip(signature.args, arguments, strict=True)
+    ]
+
+
+@contextlib.contextmanager
+def whole_steps(builder: Any, size: Any, step: int) -> Iterator[Any]:
+    """A loop over 0, `step`, 2 `step`, ..., while a whole step fits into `size`. `step` is a power of two."""
+    with cgutils.for_range_slice(builder, INT(0), builder.and_(size, INT(-step)), INT(step), INT) as (start, _):
+        yield start
+
+
+def joined(builder: Any, parts: list[Any]) -> Any:
+    """Short vectors as a long one."""
+    while len(parts) > 1:
+        pairs = zip(parts[::2], parts[1::2], strict=True)
+        parts = [pick(builder, a, b, list(range(2 * a.type.count))) for a, b in pairs]
+    return parts[0]
+
+
+def as_codes(builder: Any, made: Any, letter: Any) -> Any:
+    """Codes of 32 bits as integers of the type `letter`, into which they fit."""
+    letters, name = ir.VectorType(letter, made.type.count), f"v{made.type.count}i32"
+    if (
+        letter.width == 8
+    ):  # this clips no code; but processors clip and narrow in one instruction, and only narrow in two
+        made = call(builder, f"llvm.smax.{name}", made.type, made, every(made.type, 0))
+        made = call(builder, f"llvm.smin.{name}", made.type, made, every(made.type, 255))
+    return builder.trunc(made, letters) if letter.width < BITS.width else builder.zext(made, letters)

@@ -7,9 +7,10 @@ from typing import Any
 import numpy as np
 
 from ._generic import jit
+from ._mixing import FACTORS, GOLDEN, draw_many
+from ._vectors import COMPILED
 
-_GOLDEN = np.uint64(0x9E3779B97F4A7C15)
-_MIX_1, _MIX_2 = np.uint64(0xBF58476D1CE4E5B9), np.uint64(0x94D049BB133111EB)
+_GOLDEN, _MIX_1, _MIX_2 = map(np.uint64, (GOLDEN, *FACTORS))
 _S11, _S27, _S30, _S31 = np.uint64(11), np.uint64(27), np.uint64(30), np.uint64(31)
 
 
@@ -72,6 +73,5 @@ def words(key: int, first: int, out: Any) -> None:
     True
     """
     z = np.uint64(key) + np.uint64(first) * _GOLDEN
-    for j in range(out.size):
-        z += _GOLDEN
-        out[j] = mix(z)
+    for j in range(draw_many(z, out) if COMPILED else 0, out.size):
+        out[j] = mix(z + np.uint64(j + 1) * _GOLDEN)

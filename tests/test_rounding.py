@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 import dqlab as dq
-from dqlab.quantizers.coordinate_uniform import encode_levels, round_any
+from dqlab.quantizers.coordinate_uniform import encode_levels, round_any, round_many
 from dqlab.quantizers.uniform_scalar import slack
 from dqlab.streams import words
 
@@ -33,3 +33,42 @@ def test_nan_is_outside(dtype):
     u[40] = np.nan
     codes, draws = np.empty(64, np.uint8), np.empty(32, np.uint64)
     assert encode_levels(15, u, dtype(1), 7, 0, draws, codes) == 1 and codes[40] == 15
+
+
+@pytest.mark.parametrize(("dtype", "excess"), [(np.float32, 3e-6), (np.float64, 2e-12)])
+def test_one_coordinate_outside_is_seen_in_every_lane(dtype, excess):
+    all_ones = np.full(8, 255, np.uint8).view(dtype)[0]  # a NaN with its sign set
+    codes, draws = np.empty(64, np.uint8), np.empty(32, np.uint64)
+    for value in (1 + excess, -1 - excess, np.inf, -np.inf, np.nan, all_ones):
+        for place in range(64):
+            u = np.zeros(64, dtype)
+            u[place] = value
+            assert encode_levels(15, u, dtype(1), 7, 0, draws, codes) == 1
+            assert codes.tolist() == [15 if i == place else 7 for i in range(64)]
+
+
+@pytest.mark.parametrize("dtype", [np.float32, np.float64])
+@pytest.mark.parametrize("letter", [np.uint8, np.int32, np.int64])
+def test_registers_take_all_that_is_inside(dtype, letter):
+    rng = dq.stream(0, "inside")
+    u, draws = rng.uniform(-1.1, 1.1, 4096).clip(-1, 1).astype(dtype), rng.integers(-(2**31), 2**31, 4096, np.int32)
+    draws[::3], draws[1::7] = -(2**31), 2**31 - 1
+    codes, expected = np.empty(4096, letter), np.empty(4096, letter)
+    assert round_many(255, u, dtype(1), draws, codes) == 4096
+    round_any(255, u, dtype(1), dtype(1), draws, expected)
+    assert np.array_equal(codes, expected)
+
+
+@pytest.mark.parametrize("stride", [1, 2])
+@pytest.mark.parametrize("size", [0, 7, 8, 9, 100])
+def test_draws_in_registers_are_those_of_whole_numbers(size, stride):
+    def draw(index):
+        z = (key + (index + 1) * 0x9E3779B97F4A7C15) % 2**64
+        z = (z ^ z >> 30) * 0xBF58476D1CE4E5B9 % 2**64
+        z = (z ^ z >> 27) * 0x94D049BB133111EB % 2**64
+        return z ^ z >> 31
+
+    key, room = 2**63 - 5, np.zeros(stride * size + 8, np.uint64)
+    out = room[: stride * size : stride]
+    words(key, 11, out)
+    assert out.tolist() == [draw(11 + i) for i in range(size)] and np.count_nonzero(room) == size

@@ -10,13 +10,14 @@ import struct
 import numpy as np
 from numba import prange
 
+from .._borrowing import borrowed
 from .._generic import generic, jit, on_cores, plain
 from ..bits import DecodeError, Message, check_message
 from ..bits.fixed import SERIAL_BELOW, pack_tail, put_bits, unpack_tail
 from ..bits.planes import BLOCK, pack_block, unpack_block, unpack_bytes
 from ..streams import key
 from .domains import encoder_key, is_plain_vector, scale_for
-from .verbs import decode, nbits, pack_after_encode, prepare, unpack
+from .verbs import decode, nbits, pack_after_encode, prepare, takes_out, unpack
 
 PARTS = 16  # pieces of a long vector for the cores to share
 BYTES, INTS = np.empty(0, np.uint8), np.empty(0, np.int32)  # their types tell the kernels how wide a code is
@@ -73,19 +74,22 @@ def send(quantizer, u, scale, rng, shared, outside):
     return pack_after_encode(quantizer, u, scale, rng, shared, outside)
 
 
-def receive(quantizer, message, scale, shared):
+@takes_out
+def receive(quantizer, message, scale, shared, out=None):
     """The `receive` that unpacks and decodes in one pass. ``quantizer.reader(message, scale)`` returns what ``writer`` does."""
     message = check_message(message, nbits.kernel(quantizer)(quantizer))
     found = quantizer.reader(message, scale)
     if not found:
         return decode.kernel(quantizer)(quantizer, unpack(quantizer, message), scale, shared)
-    q = np.empty(quantizer.dim, type(scale))
-    read(message, q, *found[:3])
+    q = np.empty(quantizer.dim, type(scale)) if out is None else out
+    read(message, q, found[0], found[1], found[2])
     return q
 
 
 def last_number(message):
     """The float32 at the end of a message, in Python: calling compiled code would take longer than reading it."""
+    if message.nbits % 8 == 0:
+        return struct.unpack_from("<f", message.words, message.nbits // 8 - 4)[0]
     word, shift = divmod(message.nbits - 32, 64)
     bits = int(message.words[word]) >> shift
     if shift > 32:
@@ -152,7 +156,10 @@ write_on_cores = jit(parallel=True)(plain(write_codes))
 @jit
 def write_blocks(quantizer, u, unit, key, width, like, data, first, last):
     """Blocks `first` to `last` of the message."""
+    if first == last:
+        return 0.0
     codes, draws, step, outside = np.empty(BLOCK, like.dtype), np.empty(BLOCK // 2, np.uint64), BLOCK * width // 8, 0.0
+    u, data = borrowed(u), borrowed(data)
     for b in range(first, last):
         outside += encode_block(quantizer, u[b * BLOCK : (b + 1) * BLOCK], unit, key, b * BLOCK, draws, codes)
         pack_block(codes, width, data[b * step : (b + 1) * step])
@@ -165,11 +172,13 @@ def write_tail(quantizer, u, unit, key, width, words, number):
     start = u.size // BLOCK * BLOCK
     words = words[start * width // 64 :]
     words[:] = 0  # bits are joined one by one
+    if number > 0:
+        put_bits(words, (u.size - start) * width, np.float32(number).view(np.int32), 32)
+    if start == u.size:
+        return 0.0
     codes, draws = np.zeros(u.size - start, np.int32), np.empty((u.size - start + 1) // 2, np.uint64)
     outside = encode_block(quantizer, u[start:], unit, key, start, draws, codes)
     pack_tail(codes, 0, width, words)
-    if number > 0:
-        put_bits(words, codes.size * width, np.float32(number).view(np.int32), 32)
     return outside
 
 
@@ -189,7 +198,10 @@ read_on_cores = jit(parallel=True)(plain(read_codes))
 @jit
 def read_blocks(quantizer, data, unit, width, letter, like, q, first, last):
     """Blocks `first` to `last` of the vector."""
+    if first == last:
+        return 0
     codes, step, wrong = np.empty(BLOCK, like.dtype), BLOCK * width // 8, 0
+    data, q = borrowed(data), borrowed(q)
     for b in range(first, last):
         wrong += unpack_letters(data[b * step : (b + 1) * step], width, letter, codes)
         decode_block(quantizer, codes, unit, q[b * BLOCK : (b + 1) * BLOCK])
@@ -209,6 +221,8 @@ def unpack_letters(data, width, letter, codes):
 def read_tail(quantizer, words, unit, width, letter, q):
     """What follows the last whole block."""
     start = q.size // BLOCK * BLOCK
+    if start == q.size:
+        return 0
     codes = np.empty(q.size - start, np.int32)
     unpack_tail(words[start * width // 64 :], 0, width, codes)
     decode_block(quantizer, codes, unit, q[start:])

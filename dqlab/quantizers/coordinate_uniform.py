@@ -3,22 +3,35 @@
 import math
 from collections import namedtuple
 
-import numba
 import numpy as np
 
 from .. import _checks
 from .._generic import jit
+from .._vectors import COMPILED
+from ..bits import check_message
 from ..streams import words
-from . import blocks
+from . import blocks, even_levels
 from .blocks import any_above
 from .domains import count_outside, cube, in_cube, slack
+from .even_levels import decode_inside
 from .moments import stretch
 from .own import quantizer
-from .rounding import FEW, GOLDEN, TOGETHER, round_drawn
+from .rounding import FEW, TOGETHER, round_drawn
 from .rows import rows_in_blocks
+from .verbs import takes_out
 
-IN_REGISTERS = not numba.config.DISABLE_JIT
 _Fields = namedtuple("_Fields", "bound levels dim")
+
+
+@takes_out
+def receive(quantizer, message, scale, shared, out=None):
+    """The `receive` of CUQ."""
+    levels, dim = quantizer.levels, quantizer.dim
+    if levels >= even_levels.MOST_LETTERS:
+        return blocks.receive(quantizer, message, scale, shared, out)
+    words = check_message(message, dim * levels.bit_length()).words
+    q = np.empty(dim, type(scale)) if out is None else out
+    return even_levels.read(words, levels + 1, levels, quantizer.bound * float(scale), q)
 
 
 @quantizer
@@ -63,7 +76,7 @@ class CoordinateUniform(_Fields):
         return math.log2(self.levels + 1)
 
     randomised = True
-    encode, decode, send, receive = blocks.encode_codes, blocks.decode_codes, blocks.send, blocks.receive
+    encode, decode, send, receive = blocks.encode_codes, blocks.decode_codes, blocks.send, receive
     inside, domain, quantize_rows = in_cube, cube, rows_in_blocks
 
     def encode_block(self, u, unit, key, first, draws, codes):
@@ -116,32 +129,23 @@ def encode_levels(levels, u, bound, key, first, draws, codes):
 
     Returns how many are. Without any, and with levels that leave room for the draws, most go through vector registers.
     """
-    limit = u.dtype.type(bound) * slack(u) * u.dtype.type(1 + (1e-15 if u.itemsize == 8 else 1e-6))
-    whole = in_steps(levels, u)
-    if whole > 0 and not round_many(levels, u, bound, limit, key, first, codes):
-        whole = 0
+    words(key, first // 2, draws[: (u.size + 1) // 2])
+    halves = draws.view(np.int32)
+    whole = round_many(levels, u, bound, halves, codes) if COMPILED and levels <= FEW and u.size >= TOGETHER else 0
     if whole == u.size:
         return 0.0
-    u, codes = u[whole:], codes[whole:]
-    words(key, (first + whole) // 2, draws[: (u.size + 1) // 2])
-    round_any(levels, u, bound, limit, draws.view(np.int32), codes)
-    return np.float64(count_outside(u, limit))
+    limit = u.dtype.type(bound) * slack(u) * u.dtype.type(1 + (1e-15 if u.itemsize == 8 else 1e-6))
+    round_any(levels, u[whole:], bound, limit, halves[whole:], codes[whole:])
+    return np.float64(count_outside(u[whole:], limit))
 
 
 @jit
-def in_steps(levels, u):
-    """How many coordinates go through vector registers."""
-    return u.size // TOGETHER * TOGETHER if IN_REGISTERS and levels <= FEW else 0
-
-
-@jit
-def round_many(levels, u, bound, limit, key, first, codes):
-    """``round_any`` for the coordinates of ``in_steps``; False where one of them is past the limit, unless that is None."""
+def round_many(levels, u, bound, draws, codes):
+    """``round_any`` in vector registers; how many coordinates have their codes: none, if one of them is past the levels."""
     of, unit = u.dtype.type, 2.0**32 if u.itemsize == 8 else 1.0
     per_unit, middle = 0.5 * (levels - 1) / np.float64(bound), 0.5 * (levels - 1)
-    seed = np.uint64(key) + np.uint64(first // 2) * np.uint64(GOLDEN)
-    top = of((levels - 1) * unit)
-    return round_drawn(u, seed, of(per_unit * unit), of(middle * unit), top, limit, codes)
+    within = round_drawn(u, draws, of(per_unit * unit), of(middle * unit), of((levels - 1) * unit), codes)
+    return u.size // TOGETHER * TOGETHER if within else 0
 
 
 @jit
@@ -170,12 +174,3 @@ def decode_levels(levels, codes, bound, q):
         code = np.int32(codes[i])
         c = of(code)
         q[i] = (c + c + shift) * half_step if code != overflow else zero
-
-
-@jit(fastmath={"contract"}, forceinline=True)  # a double is exact, so it may be joined to the sum
-def decode_inside(levels, codes, bound, q):
-    """``decode_levels`` where no code is the overflow symbol."""
-    of = q.dtype.type
-    half_step, shift, two = of(np.float64(bound) / (levels - 1)), of(1 - levels), of(2)
-    for i in range(q.size):
-        q[i] = (of(codes[i]) * two + shift) * half_step

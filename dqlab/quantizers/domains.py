@@ -108,13 +108,16 @@ def scale_for(quantizer, scale, dtype):
     if not least <= number <= most / 2:
         _checks.positive(scale, "scale")  # NaN, infinity and what is not above 0 have a message of their own
         raise ValueError(f"scale: expected {least:.0e} to {most / 2:.0e} in {np.dtype(dtype)}, got {scale!r}")
-    scale, bound = scale if type(scale) is dtype else dtype(scale), room.kernel(quantizer)(quantizer)
+    if type(scale) is not dtype:
+        scale = ONE[dtype] if number == 1 else dtype(scale)
+    bound = room.kernel(quantizer)(quantizer)
     if bound is not None and not least <= bound * float(scale) <= most:
         raise ValueError(f"scale: no room in {np.dtype(dtype)} for the bound {bound:g} at scale {scale:g}")
     return scale
 
 
 NUMBERS = (float, np.float64, np.float32)
+ONE = {np.float32: np.float32(1), np.float64: np.float64(1)}  # the usual scale, which NumPy is slow to make
 LIMITS = {
     dtype: (float(np.finfo(dtype).tiny) * 2**30, float(np.finfo(dtype).max)) for dtype in (np.float32, np.float64)
 }

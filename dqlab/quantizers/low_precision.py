@@ -1,5 +1,6 @@
 """QSGD of Alistarh et al.: the norm as a float32, and every coordinate as a part of it, rounded at random to s levels."""
 
+import functools
 import math
 from collections import namedtuple
 
@@ -7,10 +8,11 @@ import numpy as np
 
 from .. import _checks
 from .._generic import jit
+from ..bits import check_message
 from ..streams import key
-from . import blocks
+from . import blocks, even_levels
 from .blocks import encode_all
-from .coordinate_uniform import CoordinateUniform, decode_inside, decode_levels, encode_levels, in_steps, round_many
+from .coordinate_uniform import CoordinateUniform, decode_levels, encode_levels
 from .covering import message_rate
 from .moments import second_moment_bound, stretch
 from .norms import (
@@ -25,9 +27,22 @@ from .norms import (
     round_up,
 )
 from .own import quantizer
+from .verbs import takes_out
 
 MOST_LEVELS = (1 << 29) - 1
 _Fields = namedtuple("_Fields", "levels dim")
+
+
+@takes_out
+def receive(quantizer, message, scale, shared, out=None):
+    """The `receive` of QSGD."""
+    letters, dim = 2 * quantizer.levels + 1, quantizer.dim
+    message = check_message(message, dim * letters.bit_length() + 32)
+    norm = blocks.last_number(message)
+    if letters > even_levels.MOST_LETTERS or not 0 < norm <= LARGEST:
+        return blocks.receive(quantizer, message, scale, shared, out)
+    q = np.empty(dim, type(scale)) if out is None else out
+    return even_levels.read(message.words, letters, letters, norm * float(scale), q)
 
 
 @quantizer
@@ -136,42 +151,26 @@ class LowPrecision(_Fields):
 
     # The norm is measured in one pass over the vector, and its message written in another.
 
-    send, receive = blocks.send, blocks.receive
+    send, receive = blocks.send, receive
 
     def writer(self, u, scale):
         """See ``blocks.send``."""
         sent = norm_if_it_fits(norm_on_cores(u), u, scale)
         if not sent >= 0:
             return None
-        return *self._parts(sent * float(scale) if sent > 0 else 1.0), sent
+        parts = parts_of_norm(self.levels, self.dim)
+        return parts, sent * float(scale) if sent > 0 else 1.0, parts.levels, sent
 
     def reader(self, message, scale):
         """See ``blocks.receive``."""
-        norm = blocks.last_number(message)
-        return self._parts(norm * float(scale)) if 0 < norm <= LARGEST else None
-
-    def _parts(self, unit):
-        """What encodes or decodes the coordinates as parts of the norm."""
-        letters = 2 * self.levels + 1
-        return PartsOfNorm._make((1.0, letters, self.dim)), unit, letters
+        parts, norm = parts_of_norm(self.levels, self.dim), blocks.last_number(message)
+        return (parts, norm * float(scale), parts.levels) if 0 < norm <= LARGEST else None
 
 
-@quantizer
-class PartsOfNorm(CoordinateUniform):
-    """Coordinates as parts of the norm. None is past it but for rounding, so nothing has to look for those that are, or for the overflow symbol."""
-
-    __slots__ = ()
-
-    def encode_block(self, u, unit, key, first, draws, codes):
-        whole = in_steps(self.levels, u)
-        if whole > 0:
-            round_many(self.levels, u, unit, None, key, first, codes)
-        if whole == u.size:
-            return 0.0
-        return encode_levels(self.levels, u[whole:], unit, key, first + whole, draws, codes[whole:])
-
-    def decode_block(self, codes, unit, q):
-        decode_inside(self.levels, codes, unit, q)
+@functools.lru_cache  # asked for with every message
+def parts_of_norm(levels, dim):
+    """What encodes and decodes the coordinates, with so many `levels` to either side."""
+    return CoordinateUniform(1.0, 2 * levels + 1, dim)
 
 
 @jit

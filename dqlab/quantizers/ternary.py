@@ -10,9 +10,12 @@ import numpy as np
 from .. import _checks
 from .._arrays import copy_at
 from .._generic import generic, jit
+from ..bits import check_message
+from . import blocks, even_levels
 from .blocks import decode_block, last_number
 from .domains import LIMITS, count_outside
 from .norms import LARGEST, NORMS
+from .verbs import takes_out
 
 ZERO, PLUS, MINUS = range(3)
 
@@ -87,13 +90,29 @@ def possible(quantizer, codes):
     return letters.max(initial=0) <= MINUS and matched.all()
 
 
+@takes_out
+def receive(quantizer, message, scale, shared, out=None):
+    message = check_message(message, 2 * quantizer.dim + 32 * quantizer.tensors.size)
+    unit = only_unit(quantizer, message, scale)
+    if unit is None:
+        return blocks.receive(quantizer, message, scale, shared, out)
+    q = np.empty(quantizer.dim, type(scale)) if out is None else out
+    return even_levels.read(message.words, 3, even_levels.TERNARY, unit, q)
+
+
 def reader(quantizer, message, scale):
-    """See ``blocks.receive``. A message with one scale, and with letters at its beginning, is sure to be possible."""
-    sent, letters = last_number(message), message.words[: quantizer.dim // 32]
-    some = letters.size > 0 and (letters.item(0) or letters.any())  # the first 32 letters are quicker to look at
+    """See ``blocks.receive``."""
+    unit = only_unit(quantizer, message, scale)
+    return None if unit is None else (Letters(quantizer.dim), unit, 3)
+
+
+def only_unit(quantizer, message, scale):
+    """What + stands for in a message with one scale and with letters at its beginning, which is sure to be possible; else None."""
+    sent, words, whole = last_number(message), message.words, quantizer.dim // 32
+    some = whole > 0 and (words.item(0) or words[:whole].any())  # the first 32 letters are quicker to look at
     if quantizer.tensors.size > 1 or not 0 < sent <= LARGEST or not some:
         return None
-    return Letters(quantizer.dim), min(sent * float(scale), LIMITS[type(scale)][1]), 3
+    return min(sent * float(scale), LIMITS[type(scale)][1])
 
 
 class Letters(NamedTuple):

@@ -85,7 +85,7 @@ class TernGrad(_Fields):
     encode, decode, quantize = ternary.encode, ternary.decode, ternary.quantize
     alphabet, sections, possible = ternary.alphabet, ternary.sections, ternary.possible
     quantize_selected, selected_bits = ternary.quantize_selected, bits_of_some
-    send, receive, reader = blocks.send, blocks.receive, ternary.reader
+    send, receive, reader = blocks.send, ternary.receive, ternary.reader
 
     def encode_tensors(self, u, ends, scale, rng, letters, sent):
         number, draws, start = key(rng), np.empty(BLOCK // 2, np.uint64), 0

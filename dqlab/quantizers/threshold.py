@@ -80,7 +80,7 @@ class Threshold(_Fields):
     encode, decode, quantize = ternary.encode, ternary.decode, ternary.quantize
     alphabet, sections, possible = ternary.alphabet, ternary.sections, ternary.possible
     quantize_selected, selected_bits = ternary.quantize_selected, bits_of_some
-    send, receive, reader = blocks.send, blocks.receive, ternary.reader
+    send, receive, reader = blocks.send, ternary.receive, ternary.reader
 
     def encode_tensors(self, u, ends, scale, rng, letters, sent):
         start = 0

@@ -15,7 +15,7 @@ from .. import _checks
 from .._generic import generic, plain
 from ..bits import DecodeError, check_codes, concatenate, pack_radix, radix_bits, split, unpack_radix
 from ..bits.radix import radix_message
-from .domains import checked_randomness, excess, inside, is_plain_vector, scale_for, slack
+from .domains import PRECISIONS, checked_randomness, excess, inside, is_plain_vector, scale_for, slack
 
 
 @generic
@@ -333,8 +333,23 @@ def pack_after_encode(quantizer, u, scale, rng, shared, outside):
 
 
 @generic(compiled=False)
-def receive(quantizer, message, scale=1.0, shared=0):
-    """`decode` after `unpack`: the vector that a message stands for. A ``numpy.float32`` scale asks for float32.
+def receive(quantizer, message, scale=1.0, shared=0, *, out=None):
+    """`decode` after `unpack`: the vector that a message stands for.
+
+    Parameters
+    ----------
+    quantizer : a registered quantizer
+    message : Message
+    scale, shared
+        As the encoder had them. A scale that is a ``numpy.float32`` asks for a float32 result.
+    out : contiguous array of float32 or float64, shape (dim,), optional
+        Where the result goes, in the precision of this array; it is returned. For millions of coordinates, fresh memory takes as long
+        as decoding.
+
+    Raises
+    ------
+    DecodeError
+        Where no encoder can have sent the message. `out` may have been overwritten by then.
 
     Examples
     --------
@@ -344,9 +359,45 @@ def receive(quantizer, message, scale=1.0, shared=0):
     >>> message = dq.quantizers.send(q, [-0.9, 0.1])
     >>> dq.quantizers.receive(q, message, np.float32(1.0))
     array([-0.75,  0.25], dtype=float32)
+    >>> rows = np.zeros((3, 2))
+    >>> dq.quantizers.receive(q, message, out=rows[1])
+    array([-0.75,  0.25])
     """
-    dtype = np.float32 if isinstance(scale, np.float32) else np.float64
-    return receive.kernel(quantizer)(quantizer, message, scale_for(quantizer, scale, dtype), shared)
+    kernel = receive.kernel(quantizer)
+    if out is None:
+        dtype = np.float32 if isinstance(scale, np.float32) else np.float64
+        return kernel(quantizer, message, scale_for(quantizer, scale, dtype), shared)
+    if not (is_plain_vector(out, quantizer.dim) and out.flags.carray):
+        _refuse_out(out, quantizer.dim)
+    scale = scale_for(quantizer, scale, out.dtype.type)
+    q = (
+        kernel(quantizer, message, scale, shared, out)
+        if kernel in _TAKE_OUT
+        else kernel(quantizer, message, scale, shared)
+    )
+    if q is not out:
+        out[:] = q
+    return out
+
+
+def _refuse_out(out, dim):
+    """Say why a result cannot be written into `out`."""
+    if type(out) is not np.ndarray or out.dtype not in PRECISIONS:
+        given = out.dtype if type(out) is np.ndarray else type(out).__name__
+        raise TypeError(f"out: expected a numpy.ndarray of float32 or float64, got {given}")
+    if out.shape != (dim,):
+        raise ValueError(f"out: expected shape ({dim},), got {out.shape}")
+    given = "strided or unaligned" if out.flags.writeable else "read-only"
+    raise ValueError(f"out: expected a contiguous array that may be overwritten, got a {given} one")
+
+
+_TAKE_OUT = set()
+
+
+def takes_out(kernel):
+    """Decorator: this kernel of `receive` has a fifth argument, `out`, which it may fill and return. Other results are copied there."""
+    _TAKE_OUT.add(kernel)
+    return kernel
 
 
 @receive.register(object)

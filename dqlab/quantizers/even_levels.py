@@ -1,0 +1,90 @@
+"""Reading messages whose codes have at most 8 bits and stand for evenly spaced levels: those of CUQ, QSGD and the ternary quantizers.
+
+``blocks.receive`` reads them, too, with the same result. But so little is done to a coordinate that handing a quantizer to compiled code
+would take as long as tens of thousands of them. These kernels take plain numbers.
+"""
+
+import numpy as np
+from numba import prange
+
+from .._borrowing import borrowed
+from .._generic import jit, on_cores
+from ..bits import DecodeError
+from ..bits.fixed import SERIAL_BELOW, unpack_tail
+from ..bits.planes import BLOCK, unpack_bytes
+from .blocks import PARTS
+
+MOST_LETTERS = 256
+TERNARY = 0  # in place of a number of levels: the letters 0, 1 and 2 stand for 0, the bound and minus the bound
+
+
+def read(words: np.ndarray, letters: int, levels: int, bound: float, q: np.ndarray) -> np.ndarray:
+    """Fill `q` with `levels` from -`bound` to `bound`, and with 0 for a letter past them; DecodeError where a code is no letter."""
+    width = (letters - 1).bit_length()
+    if q.size < SERIAL_BELOW:
+        largest = read_levels(words, width, levels, bound, q)
+    else:
+        largest = on_cores(read_on_cores, read_levels, True, words, width, levels, bound, q)
+    if largest >= letters:
+        raise DecodeError(f"message: a code past the last letter, {letters - 1}")
+    return q
+
+
+@jit
+def read_levels(words, width, levels, bound, q):
+    """Unpack and decode, block by block; the largest code."""
+    data, q, codes = borrowed(words).view(np.uint8), borrowed(q), np.empty(BLOCK, np.uint8)
+    largest = 0
+    for start in range(0, q.size, BLOCK):
+        some = q[start : start + BLOCK]
+        if some.size == BLOCK:
+            top = unpack_bytes(data[start // 8 * width :], width, codes)
+        else:
+            top = unpack_last(words[start // 64 * width :], width, codes[: some.size])
+        if levels == TERNARY:
+            signed_bound(codes, bound, some)
+        else:
+            decode_inside(levels, codes, bound, some)
+            for i in range(some.size if top >= levels else 0):
+                some[i] = some[i] if codes[i] < levels else q.dtype.type(0)
+        largest = max(largest, top)
+    return largest
+
+
+@jit(parallel=True)
+def read_on_cores(words, width, levels, bound, q):
+    """``read_levels`` on all cores."""
+    size, largest = -(-q.size // (PARTS * BLOCK)) * BLOCK, 0
+    for part in prange(PARTS):
+        start = part * size
+        largest = max(largest, read_levels(words[start // 64 * width :], width, levels, bound, q[start : start + size]))
+    return largest
+
+
+@jit
+def unpack_last(words, width, codes):
+    """The codes after the last whole block; the largest."""
+    unpack_tail(words, 0, width, codes)
+    largest = codes[0]
+    for i in range(codes.size):
+        largest = max(largest, codes[i])
+    return np.int64(largest)
+
+
+@jit(fastmath={"contract"}, forceinline=True)  # a double is exact, so it may be joined to the sum
+def decode_inside(levels, codes, bound, q):
+    """The level of every code, (2c + 1 - k) M / (k - 1), into `q`."""
+    of = q.dtype.type
+    half_step, shift, two = of(np.float64(bound) / (levels - 1)), of(1 - levels), of(2)
+    for i in range(q.size):
+        q[i] = (of(codes[i]) * two + shift) * half_step
+
+
+@jit(forceinline=True)
+def signed_bound(codes, bound, q):
+    """What ternary letters stand for, into `q`. They are overwritten with their signs first, 32 bytes at a time."""
+    of = q.dtype.type
+    for i in range(q.size):
+        codes[i] = np.uint8(255) if codes[i] == 2 else codes[i]
+    for i in range(q.size):
+        q[i] = of(np.int8(codes[i])) * of(bound)
