@@ -1,8 +1,27 @@
-"""Lines of NumPy as short loops: for `place[:] = x` and `A.sum(axis=0)` numba compiles a message about shapes, which takes three seconds."""
+"""Arrays for kernels: room for them, and lines of NumPy as short loops.
+
+For `place[:] = x` and `A.sum(axis=0)` numba compiles a message about shapes, which takes three seconds.
+"""
 
 import numpy as np
 
 from ._generic import jit
+
+
+def empty_aligned(size, dtype):
+    """``np.empty`` of floats, where a long one begins a line of the cache: loops whose vectors cross lines take up to a third longer."""
+    if size < 4096:
+        return np.empty(size, dtype)
+    room = np.empty(size + 16, dtype)
+    start = -room.ctypes.data % 64 // room.itemsize
+    return room[start : start + size]
+
+
+def aligned(A):
+    """A copy of an array of floats in the room of ``empty_aligned``."""
+    copy = empty_aligned(A.size, A.dtype).reshape(A.shape)
+    copy[...] = A
+    return copy
 
 
 @jit

@@ -77,3 +77,14 @@ def test_long_rotations_on_all_cores(dtype):
 def test_bad_arguments_of_the_rotation_are_named(call, word):
     with pytest.raises((ValueError, TypeError), match=word):
         call()
+
+
+@pytest.mark.parametrize("dtype", [np.float32, np.float64])
+@pytest.mark.parametrize("power", range(12, 23))
+def test_blocks_and_parts_change_no_bit(power, dtype):
+    x = stream(0, "levels").standard_normal(1 << power).astype(dtype)
+    expected = x * dtype(1 / np.sqrt(x.size))
+    for level in range(power):
+        pairs = expected.reshape(-1, 2, 1 << level)
+        pairs[:, 0], pairs[:, 1] = pairs[:, 0] + pairs[:, 1], pairs[:, 0] - pairs[:, 1]
+    assert np.array_equal(dqq.walsh_hadamard(x), expected)

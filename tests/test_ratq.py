@@ -7,7 +7,7 @@ import pytest
 
 from dqlab import quantizers as dqq
 from dqlab.bits import DecodeError, int_to_message
-from dqlab.quantizers.tower_ranges import spans
+from dqlab.quantizers.tower_ranges import choose_ranges, spans, spread_ranges
 from dqlab.streams import stream
 
 from . import oracles
@@ -141,3 +141,44 @@ def test_messages_of_ratq_that_cannot_be():
 def test_bad_arguments_of_ratq_are_named(call, word):
     with pytest.raises((ValueError, TypeError), match=word):
         call()
+
+
+@pytest.mark.parametrize("dtype", [np.float32, np.float64])
+@pytest.mark.parametrize(("block", "count"), [(2, 4), (3, 8), (3, 4), (2, 2)])
+@pytest.mark.parametrize("letter", [np.uint8, np.int64])
+def test_ranges_are_the_least_that_hold_their_blocks(block, count, letter, dtype):
+    rng, ends = stream(0, "ranges"), (1.7 ** np.arange(count)).astype(dtype)
+    for size in (5, 16 * block - 1, 16 * block, 3001):
+        y = (rng.choice(ends, size) * rng.choice([1, -1, 0.9, -1.1, 0, 0], size)).astype(dtype)
+        expected = np.searchsorted(ends[:-1], np.maximum.reduceat(np.abs(y), np.arange(0, size, block)))
+        each, ranges, z = np.repeat(ends[expected], block)[:size], np.empty(expected.size, letter), y.copy()
+        choose_ranges(z, block, ends, ranges)
+        assert np.array_equal(ranges, expected) and np.array_equal(z, y * (1 / each))
+        spread_ranges(z, block, ends, ranges)
+        assert np.array_equal(z, y * (1 / each) * each)
+
+
+@pytest.mark.parametrize("recipe", [(100,), (4096,), (5000, 5, 3), (70_000, 7, 3), (9000, 300, 1), (9000, 7, 5000)])
+def test_one_pass_writes_what_two_write(recipe):
+    q = dqq.RATQ(1.0, *recipe)
+    u = dqq.rotate_back(stream(0, "wide ranges").standard_t(2, q.size), q.dim, shared=3)
+    u /= 1.1 * np.linalg.norm(u)
+    codes, message = dqq.encode(q, u, shared=3), dqq.send(q, u, shared=3)
+    assert message.to_bytes() == dqq.pack(q, codes).to_bytes()
+    assert np.array_equal(dqq.receive(q, message, shared=3), dqq.decode(q, codes, shared=3))
+
+
+@pytest.mark.parametrize("dtype", [np.float32, np.float64])
+@pytest.mark.parametrize("bound", [1e-25, 1.0, 1e25])  # in float32 squares vanish, and overflow
+@pytest.mark.parametrize("dim", [100, 70_001])
+def test_send_knows_the_edge_of_the_ball(dim, bound, dtype):
+    q, u = dqq.RATQ(bound, dim), np.full(dim, bound / dim**0.5, dtype)
+    assert dqq.send(q, u * dtype(1 - 1e-5)).nbits == dqq.nbits(q)
+    with pytest.raises(ValueError, match="outside the domain"):
+        dqq.send(q, u * dtype(1 + 1e-5))
+    for place in (0, -1):
+        for value, words in ((2 * bound, "outside the domain"), (np.nan, "finite"), (np.inf, "finite")):
+            v = np.zeros(dim, dtype)
+            v[place] = value
+            with pytest.raises(ValueError, match=words):
+                dqq.send(q, v)

@@ -5,11 +5,27 @@ that they can among themselves, and are stored once. With compilation switched o
 terms, so both give the same numbers to the last bit.
 """
 
+import functools
+
 import numpy as np
 from llvmlite import ir
 from numba.core import cgutils, types
 
-from .._vectors import BITS, COMPILED, INT, LANES, in_registers, pick, pointer, spread
+from .._vectors import (
+    BITS,
+    COMPILED,
+    INT,
+    LANES,
+    every,
+    in_registers,
+    load,
+    opened,
+    pick,
+    pointer,
+    spread,
+    store,
+    whole_steps,
+)
 
 VECTORS = 8  # loaded together: three levels
 SIGNS = 64  # in a draw: bit i turns the sign of number i
@@ -42,25 +58,72 @@ def places(builder, data, start, apart, vector, count):
     return [pointer(builder, data, builder.add(start, builder.mul(apart, INT(k))), vector) for k in range(count)]
 
 
+def among_neighbours(builder, vectors, x, start):
+    """All levels among the numbers of eight vectors, into `x` from `start` on."""
+    lanes = vectors[0].type.count
+    for k in range(VECTORS):
+        for level in range(lanes.bit_length() - 1):
+            vectors[k] = within(builder, vectors[k], 1 << level)
+    for k, made in enumerate(between(builder, vectors)):
+        store(builder, made, x, builder.add(start, INT(k * lanes)))
+
+
+def neighbours(builder, x, start, vector):
+    """Eight vectors of `x` from `start` on."""
+    return [load(builder, x, builder.add(start, INT(k * vector.count)), vector) for k in range(VECTORS)]
+
+
+def with_signs(builder, vectors, draws, start):
+    """The vectors from number `start` on, with the signs of `draws`: a table has the sign bits of a vector for every pattern."""
+    vector, made = vectors[0].type, []
+    size = 256 // vector.count
+    word, signs = ir.IntType(size), ir.VectorType(ir.IntType(size), vector.count)
+    rows = [(bits >> k & 1) << (size - 1) for bits in range(1 << vector.count) for k in range(vector.count)]
+    table = cgutils.global_constant(builder, "signs", ir.ArrayType(word, len(rows))(rows))
+    table.align = 32
+    draw = builder.load(builder.gep(draws.data, [builder.udiv(start, INT(SIGNS))]))
+    draw = builder.lshr(draw, builder.urem(start, INT(SIGNS)))
+    for k, x in enumerate(vectors):
+        bits = builder.and_(builder.lshr(draw, INT(k * vector.count)), INT((1 << vector.count) - 1))
+        row = builder.load(builder.gep(builder.bitcast(table, signs.as_pointer()), [bits]), align=32)
+        made.append(builder.bitcast(builder.xor(builder.bitcast(x, signs), row), vector))
+    return made
+
+
 @in_registers
 def _first_levels(typing, x, scale):
-    vector, align = LANES[x.dtype], x.dtype.bitwidth // 8
+    vector = LANES[x.dtype]
 
     def write(context, builder, signature, arguments):
-        array = context.make_array(x)(context, builder, arguments[0])
-        size, factor = builder.extract_value(array.shape, 0), spread(builder, arguments[1], vector)
-        with cgutils.for_range_slice(builder, INT(0), size, INT(VECTORS * vector.count), INT) as (start, _):
-            at, vectors = places(builder, array.data, start, INT(vector.count), vector, VECTORS), []
-            for place in at:
-                loaded, h = builder.fmul(builder.load(place, align=align), factor), 1
-                while h < vector.count:
-                    loaded, h = within(builder, loaded, h), 2 * h
-                vectors.append(loaded)
-            for place, made in zip(at, between(builder, vectors), strict=True):
-                builder.store(made, place, align=align)
+        array, factor = opened(context, builder, signature, arguments)
+        factor = spread(builder, factor, vector)
+        with whole_steps(builder, array.nitems, VECTORS * vector.count) as start:
+            scaled = [builder.fmul(each, factor) for each in neighbours(builder, array, start, vector)]
+            among_neighbours(builder, scaled, array, start)
         return context.get_dummy_value()
 
     return types.void(x, x.dtype), write
+
+
+@in_registers
+def _first_levels_turned(typing, u, draws, scale, x):
+    vector = LANES[x.dtype]
+
+    def write(context, builder, signature, arguments):
+        source, drawn, factor, target = opened(context, builder, signature, arguments)
+        factor = spread(builder, factor, vector)
+        sums = [cgutils.alloca_once_value(builder, every(vector, 0.0)) for _ in range(2)]
+        with whole_steps(builder, target.nitems, VECTORS * vector.count) as start:
+            loaded = neighbours(builder, source, start, vector)
+            for k, each in enumerate(loaded):
+                square = builder.fmul(each, each, flags=("contract",))
+                builder.store(builder.fadd(builder.load(sums[k % 2]), square, flags=("contract",)), sums[k % 2])
+            scaled = [builder.fmul(each, factor) for each in with_signs(builder, loaded, drawn, start)]
+            among_neighbours(builder, scaled, target, start)
+        lanes = builder.fadd(*map(builder.load, sums))
+        return functools.reduce(builder.fadd, [builder.extract_element(lanes, BITS(k)) for k in range(vector.count)])
+
+    return x.dtype(u, draws, x.dtype, x), write
 
 
 def _levels_between(count):
@@ -116,26 +179,13 @@ two_runs, four_runs, eight_runs = map(_levels_between if COMPILED else _levels_i
 @in_registers
 def _turn(typing, u, draws, y):
     """The numbers of `u` with the signs of `draws` into `y`: 64 for every draw."""
-    vector, size = LANES[u.dtype], u.dtype.bitwidth
-    word = BITS if size == 32 else INT
-    signs = ir.VectorType(word, vector.count)
+    vector = LANES[u.dtype]
 
     def write(context, builder, signature, arguments):
-        source, drawn, target = (
-            context.make_array(kind)(context, builder, array)
-            for kind, array in zip((u, draws, y), arguments, strict=True)
-        )
-        top = ir.Constant(signs, [1 << (size - 1)] * vector.count)
-        with cgutils.for_range(builder, builder.extract_value(drawn.shape, 0)) as loop:
-            draw, start = builder.load(builder.gep(drawn.data, [loop.index])), builder.mul(loop.index, INT(SIGNS))
-            for first in range(0, SIGNS, vector.count):
-                bits = builder.lshr(draw, INT(first))
-                bits = builder.trunc(bits, word) if size == 32 else bits
-                left = ir.Constant(signs, [size - 1 - k for k in range(vector.count)])
-                turned = builder.and_(builder.shl(spread(builder, bits, signs), left), top)
-                at = builder.add(start, INT(first))
-                loaded = builder.load(pointer(builder, source.data, at, signs), align=size // 8)
-                builder.store(builder.xor(loaded, turned), pointer(builder, target.data, at, signs), align=size // 8)
+        source, drawn, target = opened(context, builder, signature, arguments)
+        with whole_steps(builder, target.nitems, VECTORS * vector.count) as start:
+            for k, made in enumerate(with_signs(builder, neighbours(builder, source, start, vector), drawn, start)):
+                store(builder, made, target, builder.add(start, INT(k * vector.count)))
         return context.get_dummy_value()
 
     return types.void(u, draws, y), write
@@ -146,4 +196,14 @@ def _turn_in_numpy(u, draws, y):
     y[:] = np.where(bits.ravel() == 0, u, -u)
 
 
+def _first_levels_turned_in_numpy(u, draws, scale, x):
+    _turn_in_numpy(u, draws, x)
+    with np.errstate(over="ignore", invalid="ignore"):
+        squares = (x * x).sum()
+        _first_levels_in_numpy(x, scale)
+    return squares
+
+
+# first_levels_turned(u, draws, scale, x): `turn_signs` and `first_levels` in one pass; returns |u|**2, summed in the precision of `u`.
+first_levels_turned = _first_levels_turned if COMPILED else _first_levels_turned_in_numpy
 turn_signs = _turn if COMPILED else _turn_in_numpy

@@ -1,21 +1,22 @@
 """A random rotation in d log2 d additions: random signs, then the normalised Walsh-Hadamard transform, for powers of two.
 
 Levels go from neighbours outwards, three at a time so that every coordinate is loaded less often: first within a block, in the
-first-level cache, then within a group of blocks, in the second-level cache, then between the groups. Nothing depends on the number of
-cores: every coordinate is made by the same additions in the same order.
+first-level cache, then between blocks as soon as these are done, while a larger cache still holds them. Cores share the parts of a vector,
+and then the columns of the last levels. Whatever their number, every coordinate is made by the same additions in the same order.
 """
 
 import numpy as np
 from numba import prange
 
 from .. import _checks
+from .._arrays import empty_aligned
+from .._borrowing import borrowed
 from .._generic import jit, on_cores, plain
 from ..streams import words
-from .butterflies import SIGNS, TOGETHER, eight_runs, first_levels, four_runs, turn_signs, two_runs
+from .butterflies import SIGNS, TOGETHER, eight_runs, first_levels, first_levels_turned, four_runs, turn_signs, two_runs
 
 BLOCK_BYTES = 1 << 14  # of a block, half of a first-level cache
-DRAWS = 64  # made together
-PARTS = 16  # pieces of a long vector for the cores to share
+COLUMNS = 1 << 12  # of the last levels that go together, in the second-level cache
 MANY = 1 << 16  # coordinates that are worth a second core
 
 
@@ -64,15 +65,13 @@ def rotate(u, shared=0):
     u, shared = _checks.vector(u, "u"), _checks.integer(shared, "shared", 0)
     if u.size == 0:
         raise ValueError("u: expected at least one coordinate")
-    return rotate_on_cores(u, shared)
+    return rotate_and_measure(u, shared, padded(u.size))[0]
 
 
-def rotate_on_cores(u, shared):
-    """``rotate`` without its checks."""
-    y = np.empty(padded(u.size), u.dtype)
-    on_cores(flip_on_cores, flip, y.size >= MANY, u, shared, y)
-    on_cores(transform_on_cores, transform, y.size >= MANY, y)
-    return y
+def rotate_and_measure(u, shared, size):
+    """``rotate`` without its checks, to `size` coordinates, and |u|**2 roughly: see ``rotate_into``."""
+    y = empty_aligned(size, u.dtype)
+    return y, on_cores(rotate_into_on_cores, rotate_into, size >= MANY, u, shared, y)
 
 
 def rotate_back(y, dim, shared=0):
@@ -88,12 +87,12 @@ def rotate_back(y, dim, shared=0):
     return rotate_back_on_cores(_checks.vector(y, "y", padded(dim)).copy(), dim, shared)
 
 
-def rotate_back_on_cores(y, dim, shared):
+def rotate_back_on_cores(y, dim, shared, out=None):
     """``rotate_back`` without its checks; `y` is overwritten."""
-    on_cores(transform_on_cores, transform, y.size >= MANY, y)
-    q = y if y.size == dim else y[:dim].copy()
-    on_cores(flip_on_cores, flip, y.size >= MANY, q, shared, q)
-    return q
+    if out is None:
+        out = y if y.size == dim else np.empty(dim, y.dtype)
+    on_cores(rotate_back_into_on_cores, rotate_back_into, y.size >= MANY, y, shared, out)
+    return out
 
 
 @jit
@@ -106,101 +105,141 @@ def padded(dim):
 
 
 @jit
-def flip_range(u, key, y, first, last):
-    """Draws `first` to `last`, of 64 signs each: bit i - 64 j of draw j decides the sign of coordinate i. `y` may be `u`."""
-    draws = np.empty(DRAWS, np.uint64)
-    for start in range(first, last, DRAWS):
-        some = draws[: min(DRAWS, last - start)]
-        words(key, start, some)
-        whole = min(some.size, (u.size - SIGNS * start) // SIGNS)
-        i, end = SIGNS * start, SIGNS * (start + whole)
-        turn_signs(u[i:end], some[:whole], y[i:end])
-        for i in range(end, min(SIGNS * (start + some.size), u.size)):
-            y[i] = u[i] if (some[whole] >> np.uint64(i % SIGNS)) & np.uint64(1) == 0 else -u[i]
-
-
-@jit
-def flip(u, key, y):
-    """`u` with random signs into `y`, and zeros behind."""
-    count, pieces = (u.size + SIGNS - 1) // SIGNS, PARTS if u.size >= MANY else 1
-    for part in prange(pieces):
-        flip_range(u, key, y, count * part // pieces, count * (part + 1) // pieces)
-    y[u.size :] = 0
-
-
-flip_on_cores = jit(parallel=True)(plain(flip))
-
-
-@jit
 def rotated(u, key):
     """``rotate`` on one core."""
     y = np.empty(padded(u.size), u.dtype)
-    flip(u, key, y)
-    transform(y)
+    rotate_into(u, key, y)
     return y
 
 
 @jit
 def rotated_back(y, dim, key):
     """``rotate_back`` on one core; `y` is overwritten."""
-    transform(y)
-    q = y[:dim].copy()
-    flip(q, key, q)
+    q = np.empty(dim, y.dtype)
+    rotate_back_into(y, key, q)
     return q
 
 
 @jit
+def rotate_into(u, key, y):
+    """R u into `y`. Returns |u|**2 to within 1e-4 of it, unless squares vanish or overflow in the precision of `u`."""
+    size, squares = part_size(y), 0.0
+    parts = y.size // size
+    for part in prange(parts):
+        squares += rotate_part(u, key, y, np.int64(part) * size, size)
+    for part in prange(parts):
+        levels_from(y, size, size * part // parts, size * (part + 1) // parts)
+    return squares
+
+
+@jit
+def rotate_back_into(y, key, q):
+    """The first coordinates of R^-1 y into `q`, which may be `y`; `y` is overwritten."""
+    size = part_size(y)
+    parts, width = y.size // size, size if y.size < MANY else min(size // 2, COLUMNS)
+    for part in prange(parts):
+        transform_part(y, np.int64(part) * size, size)
+    for strip in prange(size // width):
+        finish_columns(y, size, np.int64(strip) * width, width, key, q)
+
+
+@jit
 def transform(x):
-    """The normalised transform of a power of two of coordinates, on one core."""
-    size = group_size(x)
-    transform_groups(x, size, 0, x.size // size)
-    levels_from(x, size, 0, size)
+    """The normalised transform of a power of two of coordinates."""
+    size = part_size(x)
+    parts = x.size // size
+    for part in prange(parts):
+        transform_part(x, np.int64(part) * size, size)
+    for part in prange(parts):
+        levels_from(x, size, size * part // parts, size * (part + 1) // parts)
 
 
-@jit(parallel=True)
-def transform_on_cores(x):
-    """``transform`` on all cores, of at least ``MANY`` coordinates."""
-    size = group_size(x)
-    groups = x.size // size
-    for part in prange(PARTS):
-        transform_groups(x, size, groups * part // PARTS, groups * (part + 1) // PARTS)
-    for part in prange(PARTS):
-        levels_from(x, size, size * part // PARTS, size * (part + 1) // PARTS)
+rotate_into_on_cores = jit(parallel=True)(plain(rotate_into))
+rotate_back_into_on_cores = jit(parallel=True)(plain(rotate_back_into))
+transform_on_cores = jit(parallel=True)(plain(transform))
 
 
 @jit
-def group_size(x):
-    """Coordinates of a group: 4, 8 or 16 blocks, whichever leaves a multiple of three levels between the groups."""
+def part_size(x):
+    """Coordinates that are transformed by themselves first: a block, or an eighth of a long vector."""
     block = BLOCK_BYTES // x.itemsize
-    size = 4 * block
-    if x.size <= 16 * block:
-        return min(x.size, block)
-    while size < 16 * block and x.size // size not in (8, 64, 512, 4096, 32768, 262144):
-        size *= 2
-    return size
+    return min(x.size, block) if x.size <= 16 * block else x.size // 8
 
 
 @jit
-def transform_groups(x, size, first, last):
-    """Groups `first` to `last`, of `size` coordinates each, transformed and divided by the root of the size of `x`."""
-    scale = x.dtype.type(1 / np.sqrt(x.size))
+def transform_part(x, first, size):
+    """So many coordinates from `first` on, transformed and divided by the root of the size of `x`."""
+    part, scale = borrowed(x)[first : first + size], x.dtype.type(1 / np.sqrt(x.size))
+    if size < SIGNS:
+        transform_few(part, scale)
+        return
     block = min(size, BLOCK_BYTES // x.itemsize)
-    for g in range(first, last):
-        group = x[g * size : (g + 1) * size]
-        for start in range(0, size, block):
-            transform_block(group[start : start + block], scale)
-        levels_from(group, block, 0, block)
+    for start in range(0, size, block):
+        first_levels(part[start : start + block], scale)
+        later_levels(part, start + block, block)
 
 
 @jit
-def transform_block(x, scale):
-    """One block, times `scale`."""
-    together = TOGETHER // x.itemsize
-    if x.size < together:
-        transform_few(x, scale)
+def rotate_part(u, key, y, first, size):
+    """``transform_part`` of `u` with random signs, and zeros behind, into `y`; the sum of the squares."""
+    u, part, scale = borrowed(u), borrowed(y)[first : first + size], y.dtype.type(1 / np.sqrt(y.size))
+    block, squares = min(size, BLOCK_BYTES // y.itemsize), 0.0
+    draws = np.empty(-(-block // SIGNS), np.uint64)
+    for start in range(0, size, block):
+        some, place = u[first + start : first + start + block], part[start : start + block]
+        words(key, (first + start) // SIGNS, draws)
+        whole = some.size // SIGNS * SIGNS
+        squares += first_levels_turned(some[:whole], draws[: whole // SIGNS], scale, place[:whole])
+        if whole < block:
+            squares += rotate_last(some[whole:], draws[whole // SIGNS :], scale, place[whole:])
+        later_levels(part, start + block, block)
+    return squares
+
+
+@jit
+def rotate_last(u, draws, scale, y):
+    """``first_levels_turned`` of fewer than 64 coordinates, and of the zeros behind them."""
+    y[:], squares = 0, 0.0
+    flip(u, draws, y[: u.size])
+    if y.size < SIGNS:
+        transform_few(y, scale)
     else:
-        first_levels(x, scale)
-        levels_from(x, together, 0, together)
+        first_levels(y[:SIGNS], scale)
+    for i in range(u.size):
+        squares += np.float64(u[i]) * np.float64(u[i])
+    return squares
+
+
+@jit
+def later_levels(x, end, block):
+    """All levels that were waiting for the first ones of the block that ends at `end`."""
+    together, h = TOGETHER // x.itemsize, block
+    levels_from(x[end - block : end], together, 0, together)
+    while h < x.size:
+        runs = 8 if x.size // h % 7 == 1 else 4  # four, until a power of eight is left
+        if end % (runs * h):
+            break
+        levels_from(x[end - runs * h : end], h, 0, h)
+        h *= runs
+
+
+@jit
+def finish_columns(y, size, first, width, key, q):
+    """The levels between parts of `size`, in `width` columns from `first` on, and random signs while these are in the cache."""
+    y, q, draws = borrowed(y), borrowed(q), np.empty(-(-width // SIGNS), np.uint64)
+    levels_from(y, size, first, first + width)
+    for start in range(first, q.size, size):
+        words(key, start // SIGNS, draws)
+        flip(y[start:], draws, q[start : start + width])
+
+
+@jit
+def flip(u, draws, y):
+    """Fill `y`, which may be `u`, with the first coordinates of `u`; bit i - 64 j of draw j turns the sign of coordinate i."""
+    whole = y.size // SIGNS * SIGNS
+    turn_signs(u[:whole], draws[: whole // SIGNS], y[:whole])
+    for i in range(whole, y.size):
+        y[i] = -u[i] if (draws[i // SIGNS] >> np.uint64(i % SIGNS)) & np.uint64(1) else u[i]
 
 
 @jit

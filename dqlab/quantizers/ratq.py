@@ -1,32 +1,26 @@
 """RATQ of Mayekar and Tyagi: rotate, choose a range for every few coordinates, round each at random to a level of it."""
 
+import functools
 import math
 from collections import namedtuple
 
 import numpy as np
 
 from .. import _checks
+from .._arrays import empty_aligned
 from .._generic import jit, on_cores
-from ..bits import check_message
-from ..bits.fixed import pack_parallel, pack_serial, unpack_parallel, unpack_serial
+from ..bits import DecodeError, Message, check_message
 from ..streams import key
-from .blocks import encode_all, read, write
+from .blocks import BYTES, INTS, encode_all
 from .coordinate_uniform import CoordinateUniform, checked_levels, decode_levels
-from .domains import draw_key
-from .hadamard import MANY, padded, rotate_back_on_cores, rotate_on_cores, rotated, rotated_back
+from .domains import encoder_key, is_plain_vector, scale_for
+from .hadamard import MANY, padded, rotate_and_measure, rotate_back_on_cores, rotated, rotated_back
 from .moments import stretch
 from .norms import ball, in_ball
 from .own import quantizer
-from .tower_ranges import (
-    choose_on_cores,
-    choose_ranges,
-    range_bits,
-    range_ends,
-    spread_on_cores,
-    spread_ranges,
-    squared_range,
-)
-from .verbs import decode, encode, nbits, pack, prepare, unpack
+from .ratq_messages import read_on_cores, read_rotated, write_on_cores, write_rotated
+from .tower_ranges import choose_ranges, range_bits, range_ends, spread_ranges, squared_range
+from .verbs import decode, pack_after_encode, prepare, takes_out, unpack
 
 _Fields = namedtuple("_Fields", "bound dim levels block")
 
@@ -142,36 +136,37 @@ class RATQ(_Fields):
     # A long vector is rotated on all cores, and its levels are written and read in one pass.
 
     def send(self, u, scale, rng, shared, outside):
-        u, scale, rng = prepare(self, u, scale, rng, outside)
-        size, blocks, width, coordinates = self._parts()
-        if size < 64:
-            return pack(self, encode.kernel(self)(self, u, scale, rng, shared))
-        y, ranges, many = rotate_on_cores(u, shared), np.empty(blocks, np.uint8), size >= MANY
-        ends = range_ends(size, self.block, self.bound * float(scale), y)
-        on_cores(choose_on_cores, choose_ranges, many, y, self.block, ends, ranges)
-        message, _ = write(coordinates, y, 1.0, draw_key(rng), self.levels + 1, extra=blocks * width)
-        words = message.words[(message.nbits - blocks * width) // 64 :]
-        on_cores(pack_parallel, pack_serial, many, ranges, width, words)
-        return message
+        size, width, bits, like = sizes(self.dim, self.levels, self.block)
+        if size < 64 or not is_plain_vector(u, self.dim):
+            return pack_after_encode(self, u, scale, rng, shared, outside)
+        bound = self.bound * float(scale_for(self, scale, u.dtype.type))
+        y, squares = rotate_and_measure(np.ascontiguousarray(u), shared, size)
+        # The rough norm decides, except near the bound and where squares that have vanished could matter.
+        if not (bound > 1e-12 and math.sqrt(squares) < 0.9999 * bound):
+            prepare(self, u, scale, rng, outside)  # raises the error, unless clipping was asked for
+        draws, words = encoder_key(rng, outside), np.empty((bits + 63) // 64, np.uint64)
+        arguments = y, self.levels, width, self.block, bound, draws, like, words
+        on_cores(write_on_cores, write_rotated, size >= MANY, *arguments)
+        return Message(words, bits)
 
-    def receive(self, message, scale, shared):
-        size, blocks, width, coordinates = self._parts()
+    @takes_out
+    def receive(self, message, scale, shared, out=None):
+        size, width, bits, like = sizes(self.dim, self.levels, self.block)
         if size < 64:
             return decode.kernel(self)(self, unpack(self, message), scale, shared)
-        y, ranges, many = np.empty(size, type(scale)), np.empty(blocks, np.uint8), size >= MANY
-        message = check_message(message, nbits(self))
-        read(message, y, coordinates, 1.0, self.levels + 1)
-        words = message.words[(message.nbits - blocks * width) // 64 :]
-        on_cores(unpack_parallel, unpack_serial, many, words, width, ranges)
-        ends = range_ends(size, self.block, self.bound * float(scale), y)
-        on_cores(spread_on_cores, spread_ranges, many, y, self.block, ends, ranges)
-        return rotate_back_on_cores(y, self.dim, shared)
+        words = check_message(message, bits).words
+        y = out if out is not None and out.size == size else empty_aligned(size, type(scale))
+        arguments = words, self.levels, width, self.block, self.bound * float(scale), like, y
+        if on_cores(read_on_cores, read_rotated, size >= MANY, *arguments):
+            raise DecodeError(f"message: a code past the last letter, {self.levels}")
+        return rotate_back_on_cores(y, self.dim, shared, out)
 
-    def _parts(self):
-        """N, how many blocks there are, the bits of a range, and what encodes the coordinates."""
-        size = self.size
-        blocks, width = -(-size // self.block), int(range_bits(size))
-        return size, blocks, width, CoordinateUniform._make((1.0, self.levels, size))
+
+@functools.lru_cache  # asked for with every message
+def sizes(dim, levels, block):
+    """N, the bits of a level, those of a message, and an array of the type that holds a level."""
+    size, width = int(padded(dim)), levels.bit_length()
+    return size, width, size * width + -(-size // block) * int(range_bits(size)), BYTES if width <= 8 else INTS
 
 
 @jit

@@ -3,10 +3,10 @@
 import math
 
 import numpy as np
-from numba import prange
 
 from .._generic import jit
-from .hadamard import PARTS
+from .._vectors import COMPILED
+from .range_vectors import choose_many, spread_many
 
 TOWERS = (1.0, 2.718281828459045, 15.154262241479262, 3814279.1047602207)  # e*0 to e*3, the same on every machine
 SOME = 2048  # blocks whose ranges are chosen together, in the first-level cache
@@ -43,9 +43,10 @@ def range_ends(size, block, end, like):
 @jit
 def choose_ranges(y, block, ends, ranges):
     """The range of every block into `ranges`; `y` becomes y / M, block by block."""
-    peaks, factors = np.empty(SOME, y.dtype), np.empty(SOME, y.dtype)
-    for first in range(0, ranges.size, SOME):
+    done = choose_many(y, block, ends, ranges) if COMPILED else 0
+    for first in range(done, ranges.size, SOME):
         part, some = y[first * block : (first + SOME) * block], ranges[first : first + SOME]
+        peaks, factors = np.empty(some.size, y.dtype), np.empty(some.size, y.dtype)
         find_peaks(part, block, peaks)
         pick(peaks, ends, some, factors)
         multiply(part, block, factors)
@@ -54,9 +55,10 @@ def choose_ranges(y, block, ends, ranges):
 @jit
 def spread_ranges(y, block, ends, ranges):
     """y * M, block by block: the inverse of ``choose_ranges``."""
-    factors = np.empty(SOME, y.dtype)
-    for first in range(0, ranges.size, SOME):
+    done = spread_many(y, block, ends, ranges) if COMPILED else 0
+    for first in range(done, ranges.size, SOME):
         part, some = y[first * block : (first + SOME) * block], ranges[first : first + SOME]
+        factors = np.empty(some.size, y.dtype)
         for b in range(some.size):
             factors[b] = ends[some[b]]
         multiply(part, block, factors)
@@ -64,11 +66,8 @@ def spread_ranges(y, block, ends, ranges):
 
 @jit
 def find_peaks(y, block, peaks):
-    """The largest magnitude in every block; two loops, since the usual one of two coordinates compiles to wide instructions."""
-    for b in range(y.size // 2 if block == 2 else 0):
-        p, q = abs(y[2 * b]), abs(y[2 * b + 1])
-        peaks[b] = p if p > q else q
-    for b in range(0 if block == 2 else (y.size + block - 1) // block):
+    """The largest magnitude in every block."""
+    for b in range((y.size + block - 1) // block):
         peaks[b] = 0
         for i in range(b * block, min((b + 1) * block, y.size)):
             peaks[b] = max(peaks[b], abs(y[i]))
@@ -91,27 +90,9 @@ def pick(peaks, ends, ranges, factors):
 @jit
 def multiply(y, block, factors):
     """Every block times its factor."""
-    for b in range(y.size // 2 if block == 2 else 0):
-        y[2 * b], y[2 * b + 1] = y[2 * b] * factors[b], y[2 * b + 1] * factors[b]
-    for b in range(0 if block == 2 else (y.size + block - 1) // block):
+    for b in range((y.size + block - 1) // block):
         for i in range(b * block, min((b + 1) * block, y.size)):
             y[i] *= factors[b]
-
-
-@jit(parallel=True)
-def choose_on_cores(y, block, ends, ranges):
-    """``choose_ranges`` on all cores."""
-    for part in prange(PARTS):
-        first, last = ranges.size * part // PARTS, ranges.size * (part + 1) // PARTS
-        choose_ranges(y[first * block : last * block], block, ends, ranges[first:last])
-
-
-@jit(parallel=True)
-def spread_on_cores(y, block, ends, ranges):
-    """``spread_ranges`` on all cores."""
-    for part in prange(PARTS):
-        first, last = ranges.size * part // PARTS, ranges.size * (part + 1) // PARTS
-        spread_ranges(y[first * block : last * block], block, ends, ranges[first:last])
 
 
 def squared_range(block):
