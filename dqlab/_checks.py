@@ -1,5 +1,6 @@
 """The checks that every public function makes of its arguments, once, before a kernel runs."""
 
+import math
 import operator
 import os
 import sys
@@ -35,6 +36,8 @@ def unmasked(value, name):
 
 def _real(value, name, expected):
     """`value` as an array of floats; text and complex numbers, which NumPy would cast, are refused."""
+    if type(value) is np.ndarray and value.dtype == np.float64:
+        return value
     unmasked(value, name)
     if hasattr(value, "toarray"):
         raise TypeError(f"{name}: expected {expected} of numbers, got a sparse {type(value).__name__}; give .toarray()")
@@ -76,7 +79,7 @@ def positive(value, name, zero=False):
         number = float("text" if isinstance(value, (str, bool, np.bool_)) else value)
     except (TypeError, ValueError):
         raise TypeError(f"{name}: expected a number, got {value!r}") from None
-    if not np.isfinite(number) or number < 0 or number == 0 and not zero:
+    if not math.isfinite(number) or number < 0 or number == 0 and not zero:
         raise ValueError(f"{name}: expected a finite number {'>=' if zero else '>'} 0, got {value!r}")
     return number
 
@@ -90,7 +93,7 @@ def generator(value, name):
 
 def choice(value, name, options):
     """`value` if it is one of `options`."""
-    if np.ndim(value) or value not in options:
+    if (type(value) is not str and np.ndim(value)) or value not in options:
         raise ValueError(f"{name}: expected one of {', '.join(map(repr, options))}, got {value!r}")
     return value
 

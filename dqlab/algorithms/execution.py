@@ -15,6 +15,7 @@ from .method import loop
 from .run import FLOAT_BITS, Run, Trace, checked_ranges, is_compiled
 from .wire import OUTSIDE, SIZE, ExactWire, any_draws, bits_of, empty_wire, encoders_of, turns
 
+USUAL_LINK = Link()
 FEW = 1 << 20  # numbers in the iterates of a run that are kept for their losses
 
 
@@ -96,7 +97,7 @@ def run_over(
         "loss": mean_values(quadratics, kept.iterates) if quadratics else trace.loss,
         "bits_up": bits_up[recorded],
         "bits_down": (np.arange(steps + 1) * down)[recorded],
-        "seconds": seconds_of(link or Link(), np.diff(bits_up), down)[recorded],
+        "seconds": seconds_of(link or USUAL_LINK, bits_up[1:] - bits_up[:-1], down)[recorded],
         "inputs": sent[..., SIZE].reshape(shape).copy(),
         "ranges": ranges,
         "outside": sent[..., OUTSIDE].reshape(shape) > 0,
@@ -110,7 +111,7 @@ def run_over(
 
 
 def with_iterates(trace: Trace) -> Trace:
-    """A trace that keeps the iterates, and leaves the losses for later, when the problem's matrix is read once for four of them."""
+    """A trace that keeps the iterates, and leaves the losses for later, when the problem's matrix is read once for many of them."""
     steps, dim = trace.distance.size, trace.final.size
     return trace._replace(
         loss=trace.loss[:0], iterates=trace.iterates if trace.iterates.size else np.empty((steps, dim))

@@ -195,7 +195,7 @@ def dq_gd(
         rho = relative_radius(quantizer)
         warn_unless(rho, 1.0, quantizer, "dq_gd")
         ranges = dq_gd_ranges(problem, D, rho, stepsizes)
-    method = DQGD(stepsize) if np.ndim(stepsize) == 0 else VaryingDQGD(stepsize)
+    method = VaryingDQGD(stepsizes) if stepsize is stepsizes else DQGD(stepsize)
     return execute(dq_gd, method, problem, quantizer, ranges, steps=steps, x0=x0, seed=seed, record=record, link=link)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from .._arrays import copy_to
+from .._borrowing import borrowed
 from .._generic import generic, jit
 from ..problems import value
 from .run import Trace, distance
@@ -47,6 +48,7 @@ def _record(trace, problem, t, state):
 @jit
 def loop(method, problem, steps, x0, wire, trace):
     """Run a method."""
+    wire, trace = borrowed(wire), borrowed(trace)
     state = first(method, problem, x0)
     record(trace, problem, 0, state[:2])  # no trace needs more, and so methods share what is compiled for it
     for t in range(steps):

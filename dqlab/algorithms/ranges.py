@@ -40,16 +40,16 @@ def dq_gd_ranges(problem, D, rho, stepsizes):
 
     r_{t+1} = L D prod_{s <= t} c(eta_s) + (eta_t / eta_{t+1}) rho' r_t.
     """
-    bounds = problem.L * D * np.concatenate([[1.0], np.cumprod(contraction(problem, stepsizes[:-1]))])
-    return carry(bounds, stepsizes, float(rho))
+    return carry(float(problem.L * D), contraction(problem, stepsizes), stepsizes, float(rho))
 
 
 @jit
-def carry(bounds, stepsizes, rho):
-    """Add to every bound what the error of the step before it may bring."""
-    ranges = bounds.copy()
+def carry(first, factors, stepsizes, rho):
+    """Bounds that shrink from the `first` by `factors`, each with what the error of the step before it may bring."""
+    ranges, shrunk = np.full(max(stepsizes.size, 1), first), 1.0
     for t in range(1, ranges.size):
-        ranges[t] += stepsizes[t - 1] / stepsizes[t] * rho * ranges[t - 1]
+        shrunk *= factors[t - 1]
+        ranges[t] = first * shrunk + stepsizes[t - 1] / stepsizes[t] * rho * ranges[t - 1]
     return ranges
 
 

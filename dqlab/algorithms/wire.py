@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -9,7 +10,7 @@ from numba._dispatcher import compute_fingerprint
 from numba.extending import typeof_impl
 
 from .._generic import generic, jit
-from ..quantizers import Identity, dynamic_range, nbits, overflows, quantize, turn
+from ..quantizers import dynamic_range, nbits, overflows, quantize, turn
 from ..quantizers.verbs import draws
 from ..streams import stream
 from .run import FLOAT_BITS, SLACK, norm
@@ -130,8 +131,9 @@ def empty_wire(
     book = np.zeros((keys.shape[0], keys.shape[1] + 1, 4))
     book[:, :-1, SCALE] = 1.0
     if ranges is not None:
-        own = np.array([dynamic_range(q) for q in quantizers])
-        book[:, :-1, SCALE] = ranges / np.where(np.isfinite(own), own, 1.0)
+        book[:, :-1, SCALE] = ranges / np.array(
+            [own if math.isfinite(own) else 1.0 for own in map(dynamic_range, quantizers)]
+        )
     return Wire(quantizers, encoders, keys, samples, book)
 
 
@@ -143,7 +145,7 @@ def fresh_keys(seed: int, shape: tuple[int, int]) -> np.ndarray:
 def turns(quantizers: tuple[Any, ...], keys: np.ndarray) -> np.ndarray:
     """The keys; for quantizers that send coordinates in turns, every step's turn takes the place of its key."""
     for k, quantizer in enumerate(quantizers):
-        if turn.kernel(quantizer) is not turn.kernel(Identity(1)):
+        if turn.class_of(quantizer) is not object:
             keys[:, k] = [turn(quantizer, t) for t in range(keys.shape[0])]
     return keys
 
@@ -162,5 +164,15 @@ def any_draws(quantizers: tuple[Any, ...]) -> bool:
 
 def bits_of(wire: Any, dim: int) -> np.ndarray:
     """How many bits the workers sent in the first 0, 1, ... steps."""
-    each = wire.book[:, :, MESSAGES] @ [*map(nbits, wire.quantizers), FLOAT_BITS * dim]
-    return np.concatenate([[0], np.cumsum(each.astype(np.int64))])
+    return count_bits(wire.book, np.array([*map(nbits, wire.quantizers), FLOAT_BITS * dim], np.int64))
+
+
+@jit
+def count_bits(book, lengths):
+    """``bits_of``, from the length of a message in every row of the book."""
+    bits = np.zeros(book.shape[0] + 1, np.int64)
+    for t in range(book.shape[0]):
+        bits[t + 1] = bits[t]
+        for k in range(lengths.size):
+            bits[t + 1] += np.int64(book[t, k, MESSAGES]) * lengths[k]
+    return bits

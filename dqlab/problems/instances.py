@@ -3,6 +3,7 @@
 import numpy as np
 
 from .. import _checks
+from .._arrays import aligned
 from .least_squares import LeastSquares
 from .mean import MeanOfProblems
 
@@ -52,7 +53,7 @@ def _with_spectrum(rng, m, n, L, mu):
 def _least_squares(left, singular, right, y, minimiser, L, mu):
     """The problem of a matrix that is given by its singular value decomposition."""
     gram, moment = (right.T * singular**2) @ right, right.T @ (singular * (left.T @ y))
-    return LeastSquares(gram, moment, 0.5 * float(y @ y), minimiser, L, mu)
+    return LeastSquares(aligned(gram), moment, 0.5 * float(y @ y), minimiser, L, mu)
 
 
 def worst_case_quadratic(x0, L, mu, rng, *, distance=1.0, stepsize=None, m=None):
@@ -145,7 +146,7 @@ def worker_least_squares(L, mu, rng, *, n=16, m=None, spread=0.0):
         minimiser = centre + spread * direction / np.linalg.norm(direction)
         gram = (right.T * singular**2) @ right
         moment = gram @ minimiser
-        parts.append(LeastSquares(gram, moment, 0.5 * float(minimiser @ moment), minimiser, greatest, least))
+        parts.append(LeastSquares(aligned(gram), moment, 0.5 * float(minimiser @ moment), minimiser, greatest, least))
     return MeanOfProblems(parts)
 
 

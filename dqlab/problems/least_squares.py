@@ -6,8 +6,11 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
+from .._arrays import aligned
 from .._generic import jit
+from .._vectors import COMPILED
 from ..tables import frames
+from .gram_vectors import add_product
 from .own import problem
 from .rows import add_row, csr, sparse_rows
 from .verbs import Smooth
@@ -80,7 +83,7 @@ class LeastSquares(Smooth, _Fields):
             check_rank(singular, A.shape, A, names)
             minimiser = right.T @ ((left.T @ y) / singular)
         greatest, least = singular[0] ** 2, singular[-1] ** 2 if A.shape[0] >= A.shape[1] else 0.0
-        gram = A.T @ A + ridge * np.eye(A.shape[1])
+        gram = aligned(A.T @ A + ridge * np.eye(A.shape[1]))
         return cls(gram, A.T @ y, 0.5 * float(y @ y), minimiser, float(greatest) + ridge, float(least) + ridge)
 
     def gradient(self, x):
@@ -110,23 +113,9 @@ def check_rank(singular, shape, A=None, names=None):
 
 @jit(fastmath=True)
 def gram_times_minus(gram, x, moment):
-    """gram @ x - moment, four rows at a time, from what lies below the diagonal: for n in the hundreds reading the matrix takes longest."""
-    out, whole = -moment, x.size - x.size % 4
-    for i in range(0, whole, 4):
-        r0, r1, r2, r3 = gram[i], gram[i + 1], gram[i + 2], gram[i + 3]
-        x0, x1, x2, x3 = x[i], x[i + 1], x[i + 2], x[i + 3]
-        a, b, c, d = 0.0, 0.0, 0.0, 0.0
-        for j in range(i):
-            a += r0[j] * x[j]
-            b += r1[j] * x[j]
-            c += r2[j] * x[j]
-            d += r3[j] * x[j]
-            out[j] += r0[j] * x0 + r1[j] * x1 + r2[j] * x2 + r3[j] * x3
-        out[i] += a + r0[i] * x0 + r1[i] * x1 + r2[i] * x2 + r3[i] * x3
-        out[i + 1] += b + r1[i] * x0 + r1[i + 1] * x1 + r2[i + 1] * x2 + r3[i + 1] * x3
-        out[i + 2] += c + r2[i] * x0 + r2[i + 1] * x1 + r2[i + 2] * x2 + r3[i + 2] * x3
-        out[i + 3] += d + r3[i] * x0 + r3[i + 1] * x1 + r3[i + 2] * x2 + r3[i + 3] * x3
-    for i in range(whole, x.size):
+    """gram @ x - moment, from what lies below the diagonal: for n in the hundreds reading the matrix takes longest."""
+    out = -moment
+    for i in range(add_product(gram, x, out) if COMPILED else 0, x.size):
         row, s = gram[i], 0.0
         for j in range(i):
             s += row[j] * x[j]
