@@ -72,3 +72,19 @@ def test_draws_in_registers_are_those_of_whole_numbers(size, stride):
     out = room[: stride * size : stride]
     words(key, 11, out)
     assert out.tolist() == [draw(11 + i) for i in range(size)] and np.count_nonzero(room) == size
+
+
+@dq.jit
+def _quantized(quantizer, u, rng):
+    return dq.quantizers.quantize(quantizer, u, 1.0, rng, 0)
+
+
+@pytest.mark.parametrize(
+    "q",
+    [dq.quantizers.CoordinateUniform(1.0, 7, 100), dq.quantizers.RATQ(10.0, 100), dq.quantizers.ScaledSign(100)],
+    ids=repr,
+)
+def test_compiled_code_may_quantize_a_column(q):
+    """From Python a strided vector is copied first; a method of one's own hands it over as it is."""
+    column = dq.stream(0, "column").uniform(-1, 1, (100, 3))[:, 0]
+    assert np.array_equal(_quantized(q, column, dq.stream(1)), dq.quantizers.quantize(q, column, rng=dq.stream(1)))

@@ -144,7 +144,9 @@ def round_many(levels, u, bound, draws, codes):
     """``round_any`` in vector registers; how many coordinates have their codes: none, if one of them is past the levels."""
     of, unit = u.dtype.type, 2.0**32 if u.itemsize == 8 else 1.0
     per_unit, middle = 0.5 * (levels - 1) / np.float64(bound), 0.5 * (levels - 1)
-    within = round_drawn(u, draws, of(per_unit * unit), of(middle * unit), of((levels - 1) * unit), codes)
+    within = round_drawn(
+        np.ascontiguousarray(u), draws, of(per_unit * unit), of(middle * unit), of((levels - 1) * unit), codes
+    )
     return u.size // TOGETHER * TOGETHER if within else 0
 
 

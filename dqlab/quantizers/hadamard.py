@@ -108,7 +108,7 @@ def padded(dim):
 def rotated(u, key):
     """``rotate`` on one core."""
     y = np.empty(padded(u.size), u.dtype)
-    rotate_into(u, key, y)
+    rotate_into(np.ascontiguousarray(u), key, y)
     return y
 
 

@@ -25,7 +25,7 @@ def l1_norm(u):
 def sum_of_magnitudes(u):
     """The sum of |u_i| as eight sums: of every eighth coordinate, and what is left goes to the first."""
     sums, whole = np.empty(SUMS), u.size // SUMS * SUMS
-    eight_sums(u[:whole], sums)
+    eight_sums(np.ascontiguousarray(u[:whole]), sums)
     for i in range(whole, u.size):
         sums[0] += abs(np.float64(u[i]))
     return ((sums[0] + sums[1]) + (sums[2] + sums[3])) + ((sums[4] + sums[5]) + (sums[6] + sums[7]))
