@@ -25,6 +25,8 @@ def vector(value, name, size=None, finite=True):
 
 def unmasked(value, name):
     """`value`; refused if it has masked entries, since NumPy would drop the mask and use the numbers under it."""
+    if type(value) is np.ndarray:
+        return value
     rows = value if isinstance(value, (list, tuple)) else (value,)
     masked = sum(int(np.ma.count_masked(row)) for row in rows if isinstance(row, np.ma.MaskedArray))
     if masked:
@@ -64,6 +66,8 @@ def matrix(value, name):
 
 def integer(value, name, low):
     """`value` as an int of at least `low`."""
+    if type(value) is int and value >= low:
+        return value
     try:
         number = operator.index(value)
     except TypeError:

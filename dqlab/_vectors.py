@@ -85,6 +85,12 @@ def store(builder: Any, value: Any, array: Any, at: Any) -> None:
     builder.store(value, pointer(builder, array.data, at, value.type), align=1)
 
 
+def prefetch(builder: Any, at: Any) -> None:
+    """Ask for memory that will be read soon. It need not exist."""
+    at = builder.bitcast(at, cgutils.voidptr_t)
+    call(builder, "llvm.prefetch.p0", ir.VoidType(), at, BITS(0), BITS(3), BITS(1))
+
+
 def opened(context: Any, builder: Any, signature: Any, arguments: Any) -> list[Any]:
     """The arguments of an intrinsic; arrays among them have `data` and `nitems`."""
     return [

@@ -91,16 +91,30 @@ def get_bits(words, at, width):
 
 @jit
 def pack_tail(codes, start, width, words):
-    """The codes from `start` on, one after the other."""
+    """The codes from `start` on, which begins a word, one after the other into zeroed words."""
+    word, held, used = start * width // 64, np.uint64(0), 0
     for i in range(start, codes.size):
-        put_bits(words, i * width, codes[i], width)
+        code = np.uint64(codes[np.uint64(i)])
+        held, used = held | code << np.uint64(used), used + width
+        if used >= 64:
+            words[word] |= held
+            word, used = word + 1, used - 64
+            held = code >> np.uint64(width - used) if used else np.uint64(0)
+    if used:
+        words[word] |= held
 
 
 @jit
 def unpack_tail(words, start, width, codes):
-    """The codes from `start` on."""
+    """The codes from `start` on, which begins a word."""
+    word, used, mask = start * width // 64, 0, ~np.uint64(0) >> np.uint64(64 - width)
     for i in range(start, codes.size):
-        codes[i] = get_bits(words, i * width, width)
+        code, used = words[np.uint64(word)] >> np.uint64(used), used + width
+        if used >= 64:
+            word, used = word + 1, used - 64
+            if used:
+                code |= words[np.uint64(word)] << np.uint64(width - used)
+        codes[np.uint64(i)] = code & mask
 
 
 @jit

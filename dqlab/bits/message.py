@@ -124,6 +124,11 @@ def message_to_int(message):
     return int.from_bytes(message.words.astype("<u8").tobytes(), "little")
 
 
+def largest_code(codes):
+    """The largest code, or 0 of none. For few codes ``codes.max()`` takes several times as long."""
+    return codes.item(codes.argmax()) if codes.size else 0
+
+
 def check_codes(codes, alphabet, size=None):
     """`codes` as an integer array of shape (size,) with values in [0, alphabet); ValueError otherwise.
 
@@ -138,6 +143,6 @@ def check_codes(codes, alphabet, size=None):
     if codes.ndim != 1 or codes.dtype.kind not in "iu" or size is not None and codes.size != size:
         wanted = "(n,)" if size is None else f"({size},)"
         raise ValueError(f"codes: expected integers of shape {wanted}, got {codes.dtype} of shape {codes.shape}")
-    if codes.size and not (0 <= int(codes.min()) and int(codes.max()) < alphabet):
+    if codes.size and not (0 <= codes.item(codes.argmin()) and largest_code(codes) < alphabet):
         raise ValueError(f"codes: expected values in [0, {alphabet}), got [{codes.min()}, {codes.max()}]")
     return codes

@@ -9,7 +9,7 @@ from llvmlite import ir
 from numba.core import cgutils, types
 
 from .._generic import jit
-from .._vectors import COMPILED, INT, call, every, in_registers, pointer
+from .._vectors import COMPILED, INT, call, every, in_registers, pointer, prefetch
 
 BLOCK = 4096  # codes whose bits are laid out together: a block fits in the L1 cache
 RUNS = 8
@@ -174,6 +174,9 @@ def _unpack(typing, data, width, codes):
                 [builder.load(at, align=1) for at in vectors_at(builder, source, start, place, bits)]
                 for bits, _, start in fields
             ]
+            width = sum(bits for bits, _, _ in fields)
+            for at in vectors_at(builder, source, RUN * width, place, width):
+                prefetch(builder, at)  # the next block: processors do not foresee so many short runs
             made = []
             for i, at in enumerate(vectors_at(builder, target, 0, place, RUNS)):
                 parts = [

@@ -201,6 +201,8 @@ def draw_key(rng):
 
 def encoder_key(rng, outside):
     """``draw_key`` of ``checked_randomness``."""
+    if outside == "raise" and type(rng) is np.random.Generator:
+        return draw_key(rng)
     return _default_key() if rng is None and outside == "raise" else draw_key(checked_randomness(rng, outside))
 
 

@@ -4,6 +4,7 @@ import numpy as np
 from numba import prange
 
 from .._arrays import copy_to, sum_of_rows
+from .._borrowing import borrowed
 from .._generic import jit, on_cores, plain
 from ..bits.fixed import SERIAL_BELOW
 from .blocks import PARTS, piece
@@ -46,12 +47,27 @@ def euclidean_norm(u):
     One pass over the squares decides it, unless some vanish or overflow, or one is nearly the whole sum.
     """
     pieces, width = PARTS if u.size > PARTS * LANES else 1, min(u.size, LANES)
-    sums = np.zeros((pieces, width))
+    sums = np.empty((pieces, width))
     for part in prange(pieces):
-        sum_squares(piece(u, part, pieces), sums[part])
-    lanes = sum_of_rows(sums)
-    total = sum_in_order(lanes)
-    if MODERATE[0] < total < MODERATE[1] and lanes.max() < 0.9 * total:
+        squares_of_piece(u, np.int64(part), sums)
+    return root_of_sums(u, sums)
+
+
+@jit
+def squares_of_piece(u, part, sums):
+    """The squares of a piece into its row. Beside a ``prange``, every operation on whole arrays would start all cores once more."""
+    lanes = borrowed(sums)[part]
+    lanes[:] = 0
+    sum_squares(piece(borrowed(u), part, len(sums)), lanes)
+
+
+@jit
+def root_of_sums(u, sums):
+    """``euclidean_norm`` from the squares in the lanes of every piece."""
+    total, top = 0.0, 0.0
+    for lane in sum_of_rows(sums):
+        total, top = total + lane, lane if lane > top else top
+    if MODERATE[0] < total < MODERATE[1] and top < 0.9 * total:
         return np.sqrt(total) * (1 - 1e-12)
     return norm_and_largest(u)[0]
 

@@ -10,6 +10,7 @@ from .. import _checks
 from .._arrays import empty_aligned
 from .._generic import jit, on_cores
 from ..bits import DecodeError, Message, check_message
+from ..bits.message import largest_code
 from ..streams import key
 from .blocks import BYTES, INTS, encode_all
 from .coordinate_uniform import CoordinateUniform, checked_levels, decode_levels
@@ -115,7 +116,7 @@ class RATQ(_Fields):
 
     def possible(self, codes):
         levels, ranges = codes[: self.size], codes[self.size :]
-        return bool(levels.max() <= self.levels and ranges.max() < self.ranges)
+        return largest_code(levels) <= self.levels and largest_code(ranges) < self.ranges
 
     def points(self):
         return self.ranges**self.blocks * (self.levels + 1) ** self.size

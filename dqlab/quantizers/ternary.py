@@ -108,8 +108,9 @@ def reader(quantizer, message, scale):
 
 def only_unit(quantizer, message, scale):
     """What + stands for in a message with one scale and with letters at its beginning, which is sure to be possible; else None."""
-    sent, words, whole = last_number(message), message.words, quantizer.dim // 32
-    some = whole > 0 and (words.item(0) or words[:whole].any())  # the first 32 letters are quicker to look at
+    sent, words, dim = last_number(message), message.words, quantizer.dim
+    first = words.item(0) if dim >= 32 else words.item(0) % 4**dim  # the first 32 letters are quicker to look at
+    some = first or words[: dim // 32].any()
     if quantizer.tensors.size > 1 or not 0 < sent <= LARGEST or not some:
         return None
     return min(sent * float(scale), LIMITS[type(scale)][1])

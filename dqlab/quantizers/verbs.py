@@ -14,8 +14,11 @@ import numpy as np
 from .. import _checks
 from .._generic import generic, plain
 from ..bits import DecodeError, check_codes, concatenate, pack_radix, radix_bits, split, unpack_radix
+from ..bits.message import largest_code
 from ..bits.radix import radix_message
 from .domains import PRECISIONS, checked_randomness, excess, inside, is_plain_vector, scale_for, slack
+
+SLACKS = {kind.type: plain(slack)(kind.type(1)) for kind in PRECISIONS}
 
 
 @generic
@@ -58,7 +61,7 @@ def prepare(quantizer, u, scale, rng, outside):
     rng = rng if drawing else None  # compiled code takes longer to read a generator than to encode
     u = np.ascontiguousarray(u) if is_plain_vector(u, quantizer.dim) else _checks.vector(u, "u", quantizer.dim, False)
     scale = scale_for(quantizer, scale, u.dtype.type)
-    if not inside.kernel(quantizer)(quantizer, u, scale * plain(slack)(scale)):
+    if not inside.kernel(quantizer)(quantizer, u, scale * SLACKS[type(scale)]):
         u = _checks.vector(u, "u", quantizer.dim)
         if outside == "raise":
             raise ValueError(
@@ -232,7 +235,7 @@ def unpack_sections(quantizer, message):
 
 def possible_codes(quantizer, codes):
     """`codes` of a message, if an encoder can have sent them."""
-    if int(codes.max(initial=0)) >= alphabet(quantizer) or not possible(quantizer, codes):
+    if largest_code(codes) >= alphabet(quantizer) or not possible.kernel(quantizer)(quantizer, codes):
         raise DecodeError(f"message: no encoder of {quantizer} sends these codes")
     return codes
 
