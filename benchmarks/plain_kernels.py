@@ -10,7 +10,7 @@ import numpy as np
 
 from dqlab.streams import mix
 
-BLOCK, PARTS = 4096, 16
+BLOCK, PIECE = 4096, 1 << 16
 GOLDEN = np.uint64(0x9E3779B97F4A7C15)
 fast = numba.njit(fastmath=True, nogil=True, cache=True)
 
@@ -47,7 +47,8 @@ def pack(codes: Any, width: int, out: Any) -> None:
     """The parts of a block side by side in a byte."""
     q = out.size
     if width == 8:
-        out[:] = codes
+        for j in range(q):  # numba copies slices many times slower
+            out[j] = codes[j]
     elif width == 4:
         a, b = codes[:q], codes[q:]
         for j in range(q):
@@ -63,7 +64,8 @@ def unpack(data: Any, width: int, codes: Any) -> None:
     """And back."""
     q = data.size
     if width == 8:
-        codes[:] = data
+        for j in range(q):
+            codes[j] = data[j]
     elif width == 4:
         a, b = codes[:q], codes[q:]
         for j in range(q):
@@ -125,28 +127,36 @@ def decode_part(data: Any, start: int, stop: int, unit: float, levels: int, widt
                 out[i] = first + step * of(codes[i])
 
 
-def encode(u: Any, norm: int, levels: int, width: int) -> Any:
+@fast
+def unit_of(parts: Any, norm: int) -> float:
+    """What coordinates are relative to, from what the pieces have measured."""
+    return 1.0 if norm == 0 else np.sqrt(parts.sum()) if norm == 2 else parts.max()
+
+
+def encode(u: Any, norm: int, levels: int, width: int, out: Any) -> None:
     """The vector in so many bits a coordinate, relative to 1 (`norm` 0), its length (2) or its largest magnitude (1)."""
-    size, parts = u.size // PARTS, np.ones(PARTS)
+    pieces = u.size // PIECE
+    size, parts = u.size // pieces, np.empty(pieces)
     if norm > 0:
-        for p in numba.prange(PARTS):
+        for p in numba.prange(pieces):
             piece = u[p * size : (p + 1) * size]
             parts[p] = squares(piece) if norm == 2 else largest(piece)
-    unit = np.sqrt(parts.sum()) if norm == 2 else parts.max()
-    out = np.empty(u.size * width // 8, np.uint8)
-    for p in numba.prange(PARTS):
+    unit = unit_of(parts, norm)
+    for p in numba.prange(pieces):
         encode_part(u, p * size, (p + 1) * size, unit, levels, width, out)
-    return out
 
 
-def decode(data: Any, unit: Any, levels: int, width: int) -> Any:
-    """The vector again, in the precision of `unit`, an array with one number."""
-    q = np.empty(data.size * 8 // width, unit.dtype)
-    size = q.size // PARTS
-    for p in numba.prange(PARTS):
-        decode_part(data, p * size, (p + 1) * size, unit[0], levels, width, q)
-    return q
+def decode(data: Any, unit: float, levels: int, width: int, q: Any) -> None:
+    """The vector again, into `q`."""
+    pieces = q.size // PIECE
+    size = q.size // pieces
+    for p in numba.prange(pieces):
+        decode_part(data, p * size, (p + 1) * size, unit, levels, width, q)
 
 
-ENCODE = {1: numba.njit(nogil=True, cache=True)(encode), 2: numba.njit(nogil=True, parallel=True, cache=True)(encode)}
-DECODE = {1: numba.njit(nogil=True, cache=True)(decode), 2: numba.njit(nogil=True, parallel=True, cache=True)(decode)}
+def on_threads(function: Any) -> dict[int, Any]:
+    """Compiled for one thread and for two. Not cached: numba would take the one for the other."""
+    return {threads: numba.njit(nogil=True, parallel=threads > 1)(function) for threads in (1, 2)}
+
+
+ENCODE, DECODE = on_threads(encode), on_threads(decode)

@@ -14,6 +14,7 @@ from typing import Any
 
 import array_quantizers as arrays
 import bench_dsgd
+import every_quantizer
 import numba
 import numpy as np
 import numpy_loops
@@ -22,6 +23,7 @@ from threadpoolctl import threadpool_limits
 from timing import side_by_side
 
 import dqlab as dq
+from dqlab._arrays import aligned
 
 
 def installed(name: str) -> Any:
@@ -32,6 +34,7 @@ def installed(name: str) -> Any:
 torch, fht_cpu = installed("torch"), installed("fht_cpu")
 PAGE = Path(__file__).parent.parent / "book" / "appendix" / "speed"
 DIM, ROUNDS, CORES = 1 << 20, 40, numba.get_num_threads()
+LENGTHS = {1 << 16: "2¹⁶", 1 << 18: "2¹⁸", 1 << 20: "2²⁰", 1 << 22: "2²²", 1 << 24: "2²⁴"}
 Calls = dict[str, Callable[[], Any]]
 
 
@@ -50,18 +53,23 @@ def quantizers() -> list[tuple[str, Any, Any, tuple[int, int, int] | None]]:
     ]
 
 
-def ratios(calls: Calls, threads: int, rounds: int = ROUNDS) -> dict[str, str]:
-    """How many times as long every other candidate takes as the one called dqlab: by medians, on two threads by the least times.
-
-    Two threads wait for each other, and one that another program has stopped for a moment would decide the median.
-    """
+def medians(calls: Calls, threads: int, rounds: int = ROUNDS) -> dict[str, float]:
+    """Seconds of every candidate."""
     if torch:
         torch.set_num_threads(threads)
     with threadpool_limits(threads, "blas"):
-        seconds = side_by_side(calls, rounds, threads)
-    which = 0 if threads == 1 else 1
-    ours = seconds.pop("dqlab")[which]
-    return {name: f"{times[which] / ours:.2g}" for name, times in seconds.items()}
+        return {name: times[0] for name, times in side_by_side(calls, rounds, threads).items()}
+
+
+def ratios(calls: Calls, threads: int, rounds: int = ROUNDS) -> dict[str, str]:
+    """How many times as long every other candidate takes as the one called dqlab."""
+    seconds = medians(calls, threads, rounds)
+    return {name: shown(time / seconds["dqlab"]) for name, time in seconds.items()}
+
+
+def shown(number: float) -> str:
+    """Two digits."""
+    return f"{float(f'{number:.2g}'):g}"
 
 
 def sending(u: np.ndarray, threads: int) -> list[list[str]]:
@@ -73,7 +81,7 @@ def sending(u: np.ndarray, threads: int) -> list[list[str]]:
         if torch:
             calls["PyTorch"] = partial(written, arrays.torch_library(), torch.from_numpy(u))
         if kernel:
-            calls["kernel"] = partial(plain_kernels.ENCODE[threads], u, *kernel)
+            calls["kernel"] = partial(plain_kernels.ENCODE[threads], u, *kernel, np.empty(DIM, np.uint8))
         found = ratios(calls, threads)
         rows.append([name, *(found.get(other, "") for other in ("NumPy", "PyTorch", "kernel"))])
     return rows
@@ -81,7 +89,7 @@ def sending(u: np.ndarray, threads: int) -> list[list[str]]:
 
 def receiving(u: np.ndarray, threads: int) -> list[list[str]]:
     """From a message."""
-    rows, one = [], np.ones(1, u.dtype)
+    rows, out = [], np.empty_like(u)
     for name, quantizer, _, kernel in quantizers():
         if not kernel:
             continue
@@ -93,35 +101,70 @@ def receiving(u: np.ndarray, threads: int) -> list[list[str]]:
             return parts.ravel().astype(u.dtype) * u.dtype.type(0.1) - u.dtype.type(1)
 
         calls: Calls = {
-            "dqlab": partial(dq.quantizers.receive, quantizer, message, u.dtype.type(1)),
+            "dqlab": partial(dq.quantizers.receive, quantizer, message, out=out),
             "NumPy": of_arrays,
-            "kernel": partial(plain_kernels.DECODE[threads], data, one, levels, width),
+            "kernel": partial(plain_kernels.DECODE[threads], data, 1.0, levels, width, out),
         }
         found = ratios(calls, threads)
         rows.append([name, found["NumPy"], found["kernel"]])
     return rows
 
 
-def transforming(threads: int) -> list[list[str]]:
-    """The Walsh-Hadamard transform, float32 and float64."""
+def by_length(cell: Callable[[np.ndarray, int, int], str]) -> tuple[list[str], list[list[str]]]:
+    """A table of ``cell(u, threads, rounds)`` for every length, both float types, and one thread and two."""
     rows = []
     for dtype in (np.float32, np.float64):
-        for power, length in ((12, "2¹²"), (16, "2¹⁶"), (20, "2²⁰")):
-            x, y = (at_a_line(dq.stream(0, "transform").standard_normal(1 << power).astype(dtype)) for _ in range(2))
-            calls: Calls = {"dqlab": partial(dq.quantizers.walsh_hadamard, x)}
-            if fht_cpu:
-                calls["fht-cpu"] = partial(normalised, y)
-            rows.append([f"{np.dtype(dtype)}, {length}", ratios(calls, threads).get("fht-cpu", "")])
-    return rows
+        for threads in (1, 2)[:CORES]:
+            vectors = (dq.stream(0, "benchmark").uniform(-1, 1, dim).astype(dtype) for dim in LENGTHS)
+            cells = [cell(u, threads, max(6, ROUNDS * DIM // u.size // 2)) for u in vectors]
+            rows.append([f"{np.dtype(dtype)}, {threads} thread{'s' * (threads > 1)}", *cells])
+    return ["Coordinates", *LENGTHS.values()], rows
 
 
-def at_a_line(values: np.ndarray) -> np.ndarray:
-    """A copy that begins a line of the cache. Elsewhere all transforms take up to a third longer, and NumPy begins arrays where it can."""
-    data = np.empty(values.nbytes + 64, np.uint8)
-    start = -data.ctypes.data % 64
-    copy = data[start : start + values.nbytes].view(values.dtype)
-    copy[:] = values
-    return copy
+def beside_kernel(reading: bool, u: np.ndarray, threads: int, rounds: int) -> str:
+    """The least ratio among QSGD and CUQ with 4, 6, 7 and 8 bits, and TernGrad."""
+    q, rng, data, out = dq.quantizers, dq.stream(0, "draws"), np.zeros(u.size, np.uint8), np.empty_like(u)
+    cases: list[Any] = [(q.TernGrad(u.size), 1, 0, 2)]
+    for levels, width in ((15, 4), (63, 8), (127, 8), (255, 8)):
+        cases += [(q.LowPrecision(levels // 2, u.size), 2, levels, width)]
+        cases += [(q.CoordinateUniform(1.0, levels, u.size), 0, levels, width)]
+    found, useful = [], threads if u.size > plain_kernels.PIECE else 1
+    for quantizer, norm, levels, width in cases:
+        ours = partial(q.send, quantizer, u, rng=rng)
+        theirs = partial(plain_kernels.ENCODE[useful], u, norm, levels, width, data)
+        if reading:
+            ours = partial(q.receive, quantizer, ours(), out=out)
+            theirs = partial(plain_kernels.DECODE[useful], data, 1.0, levels, width, out)
+        found.append(ratios({"dqlab": ours, "kernel": theirs}, threads, rounds)["kernel"])
+    return min(found, key=float)
+
+
+def transforming(u: np.ndarray, threads: int, rounds: int) -> str:
+    """The Walsh-Hadamard transform; both get arrays that begin a line of the cache."""
+    calls: Calls = {"dqlab": partial(dq.quantizers.walsh_hadamard, aligned(u))}
+    if fht_cpu:
+        calls["fht-cpu"] = partial(normalised, aligned(u))
+    return ratios(calls, threads, rounds).get("fht-cpu", "")
+
+
+def round_trip(u: np.ndarray, threads: int, rounds: int) -> str:
+    """How many transforms take as long as RATQ to a message and back."""
+    q, rng, out = dq.quantizers, dq.stream(0, "draws"), aligned(u)
+    ratq = q.RATQ(u.size**0.5, u.size)
+    calls: Calls = {"dqlab": partial(q.walsh_hadamard, aligned(u))}
+    calls["RATQ"] = lambda: q.receive(ratq, q.send(ratq, u, rng=rng), out=out)
+    return ratios(calls, threads, rounds)["RATQ"]
+
+
+def short_vectors() -> dict[str, list[list[str]]]:
+    """Microseconds a vector of every quantizer, from Python and in a compiled loop."""
+    tables: dict[str, list[list[str]]] = {"python": [], "compiled": []}
+    for name, quantizers in every_quantizer.by_name().items():
+        times = [medians(every_quantizer.calls(q), 1, 3) if q else None for q in quantizers]
+        micro = [{job: shown(1e6 * s / every_quantizer.REPEATS) for job, s in (t or {}).items()} for t in times]
+        tables["python"].append([name, *(f"{t['send']} + {t['receive']}" if t else "" for t in micro)])
+        tables["compiled"].append([name, *(t.get("compiled", "") for t in micro)])
+    return tables
 
 
 def normalised(x: np.ndarray) -> None:
@@ -175,7 +218,12 @@ def main() -> None:
         if threads <= CORES:
             write(f"send-{name}", ["Quantizer", "NumPy", "PyTorch", "fused kernel"], sending(u, threads))
             write(f"receive-{name}", ["Quantizer", "NumPy", "fused kernel"], receiving(u, threads))
-            write(f"transform-{name}", ["Coordinates", "fht-cpu"], transforming(threads))
+    write("send-lengths", *by_length(partial(beside_kernel, False)))
+    write("receive-lengths", *by_length(partial(beside_kernel, True)))
+    write("transform", *by_length(transforming))
+    write("ratq", *by_length(round_trip))
+    for name, rows in short_vectors().items():
+        write(f"short-{name}", ["Coordinates", *map(str, every_quantizer.DIMS)], rows)
     write("runs", ["Run", "NumPy loop"], running())
     versions = [["Python", platform.python_version()], ["NumPy", np.__version__], ["numba", numba.__version__]]
     versions += [["PyTorch", torch.__version__]] if torch else []
