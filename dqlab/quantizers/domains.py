@@ -175,6 +175,17 @@ def is_plain_vector(u, dim):
 PRECISIONS = (np.dtype(np.float32), np.dtype(np.float64))
 
 
+def refuse_out(out, dim):
+    """Say why a result cannot be written into `out`."""
+    if type(out) is not np.ndarray or out.dtype not in PRECISIONS:
+        given = out.dtype if type(out) is np.ndarray else type(out).__name__
+        raise TypeError(f"out: expected a numpy.ndarray of float32 or float64, got {given}")
+    if out.shape != (dim,):
+        raise ValueError(f"out: expected shape ({dim},), got {out.shape}")
+    given = "strided or unaligned" if out.flags.writeable else "read-only"
+    raise ValueError(f"out: expected a contiguous array that may be overwritten, got a {given} one")
+
+
 def checked_randomness(rng, outside):
     """The encoder's generator, by default always the same, where the answer to what lies outside is one of the two."""
     if outside != "raise":

@@ -16,7 +16,7 @@ from .._generic import generic, plain
 from ..bits import DecodeError, check_codes, concatenate, pack_radix, radix_bits, split, unpack_radix
 from ..bits.message import largest_code
 from ..bits.radix import radix_message
-from .domains import PRECISIONS, checked_randomness, excess, inside, is_plain_vector, scale_for, slack
+from .domains import PRECISIONS, checked_randomness, excess, inside, is_plain_vector, refuse_out, scale_for, slack
 
 SLACKS = {kind.type: plain(slack)(kind.type(1)) for kind in PRECISIONS}
 
@@ -371,7 +371,7 @@ def receive(quantizer, message, scale=1.0, shared=0, *, out=None):
         dtype = np.float32 if isinstance(scale, np.float32) else np.float64
         return kernel(quantizer, message, scale_for(quantizer, scale, dtype), shared)
     if not (is_plain_vector(out, quantizer.dim) and out.flags.carray):
-        _refuse_out(out, quantizer.dim)
+        refuse_out(out, quantizer.dim)
     scale = scale_for(quantizer, scale, out.dtype.type)
     q = (
         kernel(quantizer, message, scale, shared, out)
@@ -381,17 +381,6 @@ def receive(quantizer, message, scale=1.0, shared=0, *, out=None):
     if q is not out:
         out[:] = q
     return out
-
-
-def _refuse_out(out, dim):
-    """Say why a result cannot be written into `out`."""
-    if type(out) is not np.ndarray or out.dtype not in PRECISIONS:
-        given = out.dtype if type(out) is np.ndarray else type(out).__name__
-        raise TypeError(f"out: expected a numpy.ndarray of float32 or float64, got {given}")
-    if out.shape != (dim,):
-        raise ValueError(f"out: expected shape ({dim},), got {out.shape}")
-    given = "strided or unaligned" if out.flags.writeable else "read-only"
-    raise ValueError(f"out: expected a contiguous array that may be overwritten, got a {given} one")
 
 
 _TAKE_OUT = set()
