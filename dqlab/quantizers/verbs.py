@@ -373,22 +373,18 @@ def receive(quantizer, message, scale=1.0, shared=0, *, out=None):
     if not (is_plain_vector(out, quantizer.dim) and out.flags.carray):
         refuse_out(out, quantizer.dim)
     scale = scale_for(quantizer, scale, out.dtype.type)
-    q = (
-        kernel(quantizer, message, scale, shared, out)
-        if kernel in _TAKE_OUT
-        else kernel(quantizer, message, scale, shared)
-    )
+    if hasattr(kernel, "takes_out"):
+        q = kernel(quantizer, message, scale, shared, out)
+    else:
+        q = kernel(quantizer, message, scale, shared)
     if q is not out:
         out[:] = q
     return out
 
 
-_TAKE_OUT = set()
-
-
 def takes_out(kernel):
     """Decorator: this kernel of `receive` has a fifth argument, `out`, which it may fill and return. Other results are copied there."""
-    _TAKE_OUT.add(kernel)
+    kernel.takes_out = True  # with a set of such kernels here, stored results would depend on every quantizer's source
     return kernel
 
 
