@@ -3,6 +3,8 @@
 For `place[:] = x` and `A.sum(axis=0)` numba compiles a message about shapes, which takes three seconds.
 """
 
+import ctypes
+
 import numpy as np
 
 from ._generic import jit
@@ -13,7 +15,7 @@ def empty_aligned(size, dtype):
     if size < 4096:
         return np.empty(size, dtype)
     room = np.empty(size + 16, dtype)
-    start = -room.ctypes.data % 64 // room.itemsize
+    start = -ctypes.addressof(ctypes.c_char.from_buffer(room.data)) % 64 // room.itemsize  # room.ctypes takes longer
     return room[start : start + size]
 
 

@@ -1,11 +1,12 @@
 """The draws of `dqlab.counters` in vector registers, eight at a time."""
 
+from collections.abc import Callable
 from typing import Any
 
 from llvmlite import ir
 from numba.core import cgutils, types
 
-from ._vectors import BITS, INT, every, in_registers, opened, spread, store, whole_steps
+from ._vectors import BITS, INT, WIDE, every, in_registers, opened, spread, store, whole_steps
 
 GOLDEN, FACTORS = 0x9E3779B97F4A7C15, (0xBF58476D1CE4E5B9, 0x94D049BB133111EB)
 TOGETHER = 8
@@ -14,7 +15,9 @@ LOW = (1 << 32) - 1
 
 
 def times(builder: Any, z: Any, factor: int) -> Any:
-    """z * factor modulo 2**64. Few processors have this product for vectors; LLVM would make it of three, and two are enough."""
+    """z * factor modulo 2**64. Where vectors have no such product, LLVM would make it of three, and two are enough."""
+    if WIDE:
+        return builder.mul(z, every(DRAWS, factor))
     high, low = divmod(factor, 1 << 32)
     crossed = builder.bitcast(builder.mul(builder.bitcast(z, HALVES), HALVES([high, low] * TOGETHER)), DRAWS)
     product = builder.mul(builder.and_(z, every(DRAWS, LOW)), every(DRAWS, low))
@@ -27,30 +30,39 @@ def folded(builder: Any, z: Any, shift: int) -> Any:
     return builder.xor(z, builder.lshr(z, every(DRAWS, shift)))
 
 
-@in_registers
-def draw_many(typing: Any, counter: Any, out: Any) -> Any:
-    """The draws that follow `counter` into all whole eights of `out`, if it is a contiguous vector of uint64; how many these are.
+def drawing(builder: Any, counter: Any) -> Callable[[], Any]:
+    """What writes the next eight draws, from those that follow `counter` on.
 
     Every instruction of ``counters.mix`` waits for the one before. So a step ends the draws that the last step began, and begins the next.
     """
+    steps = DRAWS([(k + 1) * GOLDEN % 2**64 for k in range(TOGETHER)])
+    counters = cgutils.alloca_once_value(builder, builder.add(spread(builder, counter, DRAWS), steps))
+
+    def begin() -> Any:
+        z = builder.load(counters)
+        builder.store(builder.add(z, every(DRAWS, TOGETHER * GOLDEN % 2**64)), counters)
+        return times(builder, folded(builder, z, 30), FACTORS[0])
+
+    def draw() -> Any:
+        z = times(builder, folded(builder, builder.load(begun), 27), FACTORS[1])
+        builder.store(begin(), begun)
+        return folded(builder, z, 31)
+
+    begun = cgutils.alloca_once_value(builder, begin())
+    return draw
+
+
+@in_registers
+def draw_many(typing: Any, counter: Any, out: Any) -> Any:
+    """The draws that follow `counter` into all whole eights of `out`, if it is a contiguous vector of uint64; how many these are."""
 
     def write(context: Any, builder: Any, signature: Any, arguments: Any) -> Any:
         if out != types.uint64[::1]:
             return INT(0)
         before, target = opened(context, builder, signature, arguments)
-        steps = DRAWS([(k + 1) * GOLDEN % 2**64 for k in range(TOGETHER)])
-        counters = cgutils.alloca_once_value(builder, builder.add(spread(builder, before, DRAWS), steps))
-
-        def begin() -> Any:
-            z = builder.load(counters)
-            builder.store(builder.add(z, every(DRAWS, TOGETHER * GOLDEN % 2**64)), counters)
-            return times(builder, folded(builder, z, 30), FACTORS[0])
-
-        begun = cgutils.alloca_once_value(builder, begin())
+        draw = drawing(builder, before)
         with whole_steps(builder, target.nitems, TOGETHER) as start:
-            z = times(builder, folded(builder, builder.load(begun), 27), FACTORS[1])
-            builder.store(begin(), begun)
-            store(builder, folded(builder, z, 31), target, start)
+            store(builder, draw(), target, start)
         return builder.and_(target.nitems, INT(-TOGETHER))
 
     return types.int64(types.uint64, out), write

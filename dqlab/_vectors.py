@@ -1,6 +1,6 @@
 """Loops over vector registers, written for LLVM directly: what rounding, packing, sums and the transform of long vectors share.
 
-LLVM turns a vector of eight float32 or four float64 into what the processor has, whatever that is.
+LLVM turns vectors of any length into what the processor has. `WIDE` only chooses what is faster: the numbers are the same either way.
 """
 
 import contextlib
@@ -13,17 +13,23 @@ from typing import Any
 
 import numba
 from llvmlite import ir
-from numba.core import cgutils, types
+from numba.core import cgutils, codegen, types
 from numba.extending import intrinsic
 
 COMPILED = not getattr(numba.config, "DISABLE_JIT", 0)
-INT, BITS = ir.IntType(64), ir.IntType(32)
+INT, BITS, BYTE = ir.IntType(64), ir.IntType(32), ir.IntType(8)
 LANES = {types.float32: ir.VectorType(ir.FloatType(), 8), types.float64: ir.VectorType(ir.DoubleType(), 4)}
+_ASKED = getattr(numba.config, "CPU_FEATURES", None)
+WIDE = COMPILED and "+avx512vbmi" in (codegen.get_host_cpu_features() if _ASKED is None else _ASKED)
+"""Whether numba compiles for AVX-512 with VBMI: registers of 64 bytes, products of 64-bit integers, and any byte moved anywhere."""
+REGISTER = 64 if WIDE else 32  # bytes
+FULL = {kind: ir.VectorType(lanes.element, lanes.count * REGISTER // 32) for kind, lanes in LANES.items()}
+AHEAD = 8192  # bytes between what a loop reads and what it asks memory for
 
 
 def in_registers(function: Callable[..., Any]) -> Any:
-    """An intrinsic whose name changes with the files that write it, its own and this one, so that no kernel is kept that older ones wrote."""
-    sources = Path(inspect.getfile(function)).read_bytes() + Path(__file__).read_bytes()
+    """An intrinsic whose name changes with the files that write it, so that no kernel is kept that older ones wrote."""
+    sources = b"".join(Path(file).read_bytes() for file in sorted(_files_of(function)))
 
     @functools.wraps(function)
     def typed(typing: Any, *kinds: Any) -> Any:
@@ -35,14 +41,26 @@ def in_registers(function: Callable[..., Any]) -> Any:
     return made
 
 
+def _files_of(function: Callable[..., Any]) -> set[str]:
+    """The file of a function, this one, and all of dqlab from which they import plain functions."""
+    files, waiting = {__file__}, [function]
+    while waiting:
+        each = inspect.unwrap(waiting.pop())
+        if inspect.getfile(each) not in files:
+            files.add(inspect.getfile(each))
+            named = filter(inspect.isfunction, each.__globals__.values())
+            waiting += [other for other in named if other.__module__.startswith("dqlab.")]
+    return files
+
+
 def _with_room(write: Callable[..., Any], context: Any, builder: Any, signature: Any, arguments: Any) -> Any:
-    """`write`, in a function whose stack begins at a multiple of 32 bytes.
+    """`write`, in a function whose stack begins at a multiple of a register's bytes.
 
     Vectors for which no register is left lie on the stack. Without this it begins at any 16 bytes, and where half of them cross a line
     of the cache a loop takes a third longer: in some processes, and not in others.
     """
     attributes = builder.function.attributes
-    attributes.alignstack = 32
+    attributes.alignstack = REGISTER
     if "alwaysinline" not in attributes:
         attributes.add("noinline")  # the caller's stack would count
     return write(context, builder, signature, arguments)
@@ -91,6 +109,13 @@ def prefetch(builder: Any, at: Any) -> None:
     call(builder, "llvm.prefetch.p0", ir.VoidType(), at, BITS(0), BITS(3), BITS(1))
 
 
+def prefetch_ahead(builder: Any, array: Any, at: Any, size: int) -> None:
+    """Ask for the `size` bytes that lie `AHEAD` of number `at`. Processors look only as far as the end of a page."""
+    first = builder.bitcast(builder.gep(array.data, [at]), cgutils.voidptr_t)
+    for line in range(0, size, 64):
+        prefetch(builder, builder.gep(first, [INT(AHEAD + line)]))
+
+
 def opened(context: Any, builder: Any, signature: Any, arguments: Any) -> list[Any]:
     """The arguments of an intrinsic; arrays among them have `data` and `nitems`."""
     return [
@@ -117,9 +142,8 @@ def joined(builder: Any, parts: list[Any]) -> Any:
 def as_codes(builder: Any, made: Any, letter: Any) -> Any:
     """Codes of 32 bits as integers of the type `letter`, into which they fit."""
     letters, name = ir.VectorType(letter, made.type.count), f"v{made.type.count}i32"
-    if (
-        letter.width == 8
-    ):  # this clips no code; but processors clip and narrow in one instruction, and only narrow in two
+    if letter.width == 8 and not WIDE:
+        # This clips no code; but AVX2 clips and narrows in one instruction, and only narrows in two.
         made = call(builder, f"llvm.smax.{name}", made.type, made, every(made.type, 0))
         made = call(builder, f"llvm.smin.{name}", made.type, made, every(made.type, 255))
     return builder.trunc(made, letters) if letter.width < BITS.width else builder.zext(made, letters)

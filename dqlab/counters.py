@@ -59,6 +59,12 @@ def uniform(key: int, index: int) -> float:
     return np.float64(np.int64(z >> _S11)) * (1.0 / 9007199254740992.0)
 
 
+@jit(inline="always")
+def counter(key: int, first: int) -> np.uint64:
+    """Where the counter of the stream `key` stands before draw number `first`."""
+    return np.uint64(key) + np.uint64(first) * _GOLDEN
+
+
 @jit
 def words(key: int, first: int, out: Any) -> None:
     """Write draws number `first`, `first` + 1, ... of the counter stream `key` into `out`, 64 bits each.
@@ -72,6 +78,6 @@ def words(key: int, first: int, out: Any) -> None:
     >>> float(out[1] >> np.uint64(11)) / 2**53 == streams.uniform(7, 3)
     True
     """
-    z = np.uint64(key) + np.uint64(first) * _GOLDEN
+    z = counter(key, first)
     for j in range(draw_many(z, out) if COMPILED else 0, out.size):
         out[j] = mix(z + np.uint64(j + 1) * _GOLDEN)

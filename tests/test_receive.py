@@ -41,6 +41,14 @@ def test_one_pass_reads_what_two_read(dim, dtype):
             assert np.isnan(room[[0, -1]]).all()
 
 
+@pytest.mark.parametrize("dtype", [np.float32, np.float64])
+@pytest.mark.parametrize("levels", [2, 3, 4, 7, 8, 15, 16, 31, 32, 63, 64, 127, 128, 254, 255])
+def test_every_level_is_read_in_every_run_of_a_block(levels, dtype):
+    q = dqq.CoordinateUniform(0.3, levels, 2 * 4096)
+    codes = dq.stream(0, "levels").permuted(np.resize(np.arange(levels), (16, 512)), axis=1).ravel()
+    assert same_bits(dqq.receive(q, dqq.pack(q, codes), dtype(0.7)), dqq.decode(q, codes, dtype(0.7)))
+
+
 @pytest.mark.parametrize("dim", LENGTHS)
 def test_one_impossible_code_is_found_anywhere(dim):
     norm = int_to_message(int(np.float32(1).view(np.uint32)), 32)

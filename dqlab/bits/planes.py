@@ -9,12 +9,11 @@ from llvmlite import ir
 from numba.core import cgutils, types
 
 from .._generic import jit
-from .._vectors import COMPILED, INT, call, every, in_registers, pointer, prefetch
+from .._vectors import BYTE, COMPILED, INT, call, every, in_registers, pointer, prefetch
 
 BLOCK = 4096  # codes whose bits are laid out together: a block fits in the L1 cache
 RUNS = 8
 RUN = BLOCK // RUNS
-BYTE = ir.IntType(8)
 BYTES = ir.VectorType(BYTE, 32)
 
 

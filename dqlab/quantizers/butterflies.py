@@ -22,6 +22,7 @@ from .._vectors import (
     opened,
     pick,
     pointer,
+    prefetch_ahead,
     spread,
     store,
     whole_steps,
@@ -115,6 +116,8 @@ def _first_levels_turned(typing, u, draws, scale, x):
         sums = [cgutils.alloca_once_value(builder, every(vector, 0.0)) for _ in range(2)]
         with whole_steps(builder, target.nitems, VECTORS * vector.count) as start:
             loaded = neighbours(builder, source, start, vector)
+            prefetch_ahead(builder, source, start, TOGETHER)
+            prefetch_ahead(builder, target, start, TOGETHER)
             for k, each in enumerate(loaded):
                 square = builder.fmul(each, each, flags=("contract",))
                 builder.store(builder.fadd(builder.load(sums[k % 2]), square, flags=("contract",)), sums[k % 2])

@@ -7,9 +7,9 @@ import numpy as np
 
 from .. import _checks
 from .._generic import jit
-from .._vectors import COMPILED
+from .._vectors import COMPILED, WIDE
 from ..bits import check_message
-from ..streams import words
+from ..counters import counter, words
 from . import blocks, even_levels
 from .blocks import any_above
 from .domains import count_outside, cube, in_cube, slack
@@ -129,9 +129,13 @@ def encode_levels(levels, u, bound, key, first, draws, codes):
 
     Returns how many are. Without any, and with levels that leave room for the draws, most go through vector registers.
     """
-    words(key, first // 2, draws[: (u.size + 1) // 2])
-    halves = draws.view(np.int32)
-    whole = round_many(levels, u, bound, halves, codes) if COMPILED and levels <= FEW and u.size >= TOGETHER else 0
+    fast, halves = COMPILED and levels <= FEW and u.size >= TOGETHER, draws.view(np.int32)
+    if WIDE:  # with so many registers, draws need not leave them
+        whole = round_many(levels, u, bound, counter(key, first // 2), codes) if fast else 0
+        words(key, (first + whole) // 2, draws[whole // 2 : (u.size + 1) // 2])
+    else:
+        words(key, first // 2, draws[: (u.size + 1) // 2])
+        whole = round_many(levels, u, bound, halves, codes) if fast else 0
     if whole == u.size:
         return 0.0
     limit = u.dtype.type(bound) * slack(u) * u.dtype.type(1 + (1e-15 if u.itemsize == 8 else 1e-6))

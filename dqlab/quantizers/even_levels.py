@@ -9,13 +9,14 @@ from numba import prange
 
 from .._borrowing import borrowed
 from .._generic import jit, on_cores
+from .._vectors import WIDE
 from ..bits import DecodeError
 from ..bits.fixed import SERIAL_BELOW, unpack_tail
 from ..bits.planes import BLOCK, unpack_bytes
 from .blocks import PARTS
+from .level_vectors import TERNARY, read_block
 
 MOST_LETTERS = 256
-TERNARY = 0  # in place of a number of levels: the letters 0, 1 and 2 stand for 0, the bound and minus the bound
 
 
 def read(words: np.ndarray, letters: int, levels: int, bound: float, q: np.ndarray) -> np.ndarray:
@@ -33,22 +34,29 @@ def read(words: np.ndarray, letters: int, levels: int, bound: float, q: np.ndarr
 @jit
 def read_levels(words, width, levels, bound, q):
     """Unpack and decode, block by block; the largest code."""
-    data, q, codes = borrowed(words).view(np.uint8), borrowed(q), np.empty(BLOCK, np.uint8)
-    largest = 0
+    words, q, largest = borrowed(words), borrowed(q), 0
+    data, unit = words.view(np.uint8), np.float64(bound) / (1 if levels == TERNARY else levels - 1)
     for start in range(0, q.size, BLOCK):
         some = q[start : start + BLOCK]
-        if some.size == BLOCK:
-            top = unpack_bytes(data[start // 8 * width :], width, codes)
-        else:
-            top = unpack_last(words[start // 64 * width :], width, codes[: some.size])
-        if levels == TERNARY:
-            signed_bound(codes, bound, some)
-        else:
-            decode_inside(levels, codes, bound, some)
-            for i in range(some.size if top >= levels else 0):
-                some[i] = some[i] if codes[i] < levels else q.dtype.type(0)
+        top = read_block(data[start // 8 * width :], width, levels, unit, some) if WIDE and some.size == BLOCK else -1
+        if top < 0 or TERNARY != levels <= top:  # not read yet, or with a letter for overflow
+            top = read_in_two_steps(words[start // 64 * width :], width, levels, bound, some)
         largest = max(largest, top)
     return largest
+
+
+@jit
+def read_in_two_steps(words, width, levels, bound, q):
+    """Unpack a block, or what follows the last one, and decode it; the largest code."""
+    codes = np.empty(q.size, np.uint8)
+    top = unpack_bytes(words.view(np.uint8), width, codes) if q.size == BLOCK else unpack_last(words, width, codes)
+    if levels == TERNARY:
+        signed_bound(codes, bound, q)
+    else:
+        decode_inside(levels, codes, bound, q)
+        for i in range(q.size if top >= levels else 0):
+            q[i] = q[i] if codes[i] < levels else q.dtype.type(0)
+    return top
 
 
 @jit(parallel=True)

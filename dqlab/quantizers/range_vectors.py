@@ -8,8 +8,10 @@ from numba.core import cgutils, types
 
 from .._vectors import (
     BITS,
+    FULL,
     INT,
-    LANES,
+    REGISTER,
+    WIDE,
     as_codes,
     call,
     every,
@@ -18,6 +20,7 @@ from .._vectors import (
     load,
     opened,
     pick,
+    prefetch_ahead,
     spread,
     store,
     whole_steps,
@@ -47,8 +50,8 @@ def blocks_at(builder, y, first, size, vector):
 
 
 def order_of(size, lanes):
-    """Which block each lane stands for; its own inverse. Pairs stay in their halves of 16 bytes, between which numbers move slowly."""
-    if size != 2:
+    """Which block each lane stands for; its own inverse. In AVX2 pairs stay in their halves, between which numbers move slowly."""
+    if size != 2 or WIDE:
         return list(range(lanes))
     return [0, 1, 4, 5, 2, 3, 6, 7] if lanes == 8 else [0, 2, 1, 3]
 
@@ -74,19 +77,20 @@ def multiply(builder, coordinates, factors, y, at):
 
 
 def ranges_of(builder, peaks, ends, inverses):
-    """The range of every peak, and 1 / M. Ranges are floats at first: for integers LLVM would narrow every comparison to bytes."""
-    chosen, factors = every(peaks.type, 0.0), inverses[0]
+    """The range of every peak, and 1 / M. In AVX2 ranges are floats at first: for integers LLVM would narrow every comparison to bytes."""
+    codes = ir.VectorType(BITS, peaks.type.count)
+    chosen, factors = every(codes if WIDE else peaks.type, 0), inverses[0]
     for j in range(1, len(ends)):
         past = builder.fcmp_ordered(">", peaks, spread(builder, ends[j - 1], peaks.type))
-        chosen = builder.select(past, every(peaks.type, float(j)), chosen)
+        chosen = builder.select(past, every(chosen.type, j), chosen)
         factors = builder.select(past, inverses[j], factors)
-    return builder.fptosi(chosen, ir.VectorType(BITS, peaks.type.count)), factors
+    return chosen if WIDE else builder.fptosi(chosen, codes), factors
 
 
 @in_registers
 def choose_many(typing, y, block, ends, ranges):
     """``choose_ranges`` for the first blocks; how many these are."""
-    vector = LANES[y.dtype]
+    vector = FULL[y.dtype]
 
     def write(context, builder, signature, arguments):
         source, *_, target = given = opened(context, builder, signature, arguments)
@@ -96,6 +100,7 @@ def choose_many(typing, y, block, ends, ranges):
             with whole_steps(builder, whole, TOGETHER) as start:
                 for i in range(0, TOGETHER, vector.count):
                     at, coordinates = blocks_at(builder, source, builder.add(start, INT(i)), size, vector)
+                    prefetch_ahead(builder, source, at, size * REGISTER)
                     chosen, factors = ranges_of(builder, peaks_of(builder, coordinates, size), limits, inverses)
                     multiply(builder, coordinates, factors, source, at)
                     made.append(chosen)
@@ -108,7 +113,19 @@ def choose_many(typing, y, block, ends, ranges):
     return types.int64(y, types.int64, ends, ranges), write
 
 
-def looked_up(builder, table, places):
+def table_of(builder, numbers, vector):
+    """What writes ``numbers[places]`` for a vector of places."""
+    rows = [spread(builder, number, vector) for number in numbers]
+    if not WIDE:
+        return lambda places: halved(builder, rows, places)
+    table = rows[0]  # one register holds it all, and one instruction looks it up
+    for j, number in enumerate(numbers):
+        table = builder.insert_element(table, number, BITS(j))
+    name = f"llvm.x86.avx512.permvar.{'sf' if vector.element == ir.FloatType() else 'df'}.512"
+    return lambda places: call(builder, name, vector, table, places)
+
+
+def halved(builder, table, places):
     """``table[places]`` of vectors: every bit of a place halves the table."""
     bit = 1
     while len(table) > 1:
@@ -121,7 +138,7 @@ def looked_up(builder, table, places):
 @in_registers
 def spread_many(typing, y, block, ends, ranges):
     """``spread_ranges`` for the first blocks; how many these are."""
-    vector = LANES[y.dtype]
+    vector = FULL[y.dtype]
     counts = ir.VectorType(ir.IntType(y.dtype.bitwidth), vector.count)
 
     def write(context, builder, signature, arguments):
@@ -130,12 +147,12 @@ def spread_many(typing, y, block, ends, ranges):
         resize = builder.zext if ranges.dtype.bitwidth < y.dtype.bitwidth else builder.trunc
 
         def loop(size, limits, whole):
-            table = [spread(builder, end, vector) for end in limits]
+            looked_up = table_of(builder, limits, vector)
             with whole_steps(builder, builder.and_(whole, INT(-TOGETHER)), vector.count) as start:
                 at, coordinates = blocks_at(builder, target, start, size, vector)
                 chosen = load(builder, source, start, letters)
                 chosen = resize(pick(builder, chosen, chosen, order_of(size, vector.count)), counts)
-                multiply(builder, coordinates, looked_up(builder, table, chosen), target, at)
+                multiply(builder, coordinates, looked_up(chosen), target, at)
 
         return for_its_shape(builder, given, loop) if y.layout == ends.layout == ranges.layout == "C" else INT(0)
 

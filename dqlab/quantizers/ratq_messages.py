@@ -13,6 +13,7 @@ from ..bits.fixed import pack_serial, unpack_serial
 from ..bits.planes import BLOCK
 from .blocks import PARTS, read_blocks, read_tail, write_blocks, write_tail
 from .coordinate_uniform import CoordinateUniform
+from .even_levels import read_levels
 from .tower_ranges import choose_ranges, range_bits, range_ends, spread_ranges
 
 
@@ -63,7 +64,9 @@ def read_stretch(words, levels, width, block, ends, like, y, stretch):
     y, words, cuq = borrowed(y), borrowed(words), CoordinateUniform(1.0, levels, y.size)
     first, bits = stretch * block, range_bits(y.size)
     some = y[first * BLOCK : (first + block) * BLOCK]
-    if y.size < BLOCK:
+    if like.itemsize == 1:
+        wrong = read_levels(words[first * BLOCK // 64 * width :], width, levels, 1.0, some) > levels
+    elif y.size < BLOCK:
         wrong = read_tail(cuq, words, 1.0, width, levels, y)
     else:
         wrong = read_blocks(cuq, words.view(np.uint8), 1.0, width, levels, like, y, first, first + some.size // BLOCK)
