@@ -1,14 +1,15 @@
-"""Sums of magnitudes in vector registers: eight side by side, in the same order on every machine."""
+"""Sums of magnitudes and of squares in vector registers, in the same order on every machine."""
 
 import numpy as np
 from llvmlite import ir
 from numba.core import cgutils, types
 
 from .._generic import jit
-from .._vectors import COMPILED, INT, call, every, in_registers, pointer
+from .._vectors import COMPILED, FULL, INT, call, every, in_registers, load, opened, pointer, store, whole_steps
 
 TOGETHER = 1024  # coordinates whose magnitudes are summed before they count
 SUMS = 8
+SQUARES = 32  # sums of squares side by side
 FOUR = ir.VectorType(ir.DoubleType(), 4)
 
 
@@ -61,3 +62,37 @@ def _eight_sums_in_numpy(u, sums):
 
 # eight_sums(u, sums): sums of |u_i| over i = 0, 8, 16, ..., over i = 1, 9, 17, ..., and so on; `u` has a multiple of eight coordinates.
 eight_sums = _eight_sums if COMPILED else _eight_sums_in_numpy
+
+
+@in_registers
+def _add_many_squares(typing, u, sums):
+    doubles, single = FULL[types.float64], u.dtype == types.float32
+    numbers = ir.VectorType(ir.FloatType(), doubles.count) if single else doubles
+    exact = ("contract",) if single else ()  # the square of a float32 is exact, so it may be joined to the sum
+
+    def write(context, builder, signature, arguments):
+        if u.dtype not in FULL:
+            return INT(0)
+        source, lanes = opened(context, builder, signature, arguments)
+        totals = {k: cgutils.alloca_once_value(builder, every(doubles, 0.0)) for k in range(0, SQUARES, doubles.count)}
+        with whole_steps(builder, source.nitems, SQUARES) as start:
+            for k, total in totals.items():
+                x = load(builder, source, builder.add(start, INT(k)), numbers)
+                x = builder.fpext(x, doubles) if single else x
+                builder.store(builder.fadd(builder.load(total), builder.fmul(x, x, flags=exact), flags=exact), total)
+        for k, total in totals.items():
+            store(builder, builder.fadd(load(builder, lanes, INT(k), doubles), builder.load(total)), lanes, INT(k))
+        return builder.and_(source.nitems, INT(-SQUARES))
+
+    return types.int64(u, sums), write
+
+
+def _add_many_squares_in_numpy(u, sums):
+    whole = u.size // SQUARES * SQUARES
+    sums += sum(u[:whole].astype(np.float64).reshape(-1, SQUARES) ** 2)  # one row after the other
+    return whole
+
+
+# add_many_squares(u, sums): the sum of u_i**2 over i = 0, 32, ... to sums[0], over i = 1, 33, ... to sums[1], and so on.
+# Returns how many coordinates it took: all whole 32 of a vector of floats, which is contiguous.
+add_many_squares = _add_many_squares if COMPILED else _add_many_squares_in_numpy

@@ -9,11 +9,12 @@ from .._generic import jit, on_cores, plain
 from ..bits.fixed import SERIAL_BELOW
 from .blocks import PARTS, piece
 from .domains import count_outside
-from .magnitudes import l1_norm
+from .magnitudes import SQUARES, add_many_squares, l1_norm
 
 NORMS = 0x7F800000  # how many float32 are finite and not negative: their bits are a number below
 LARGEST = float(np.finfo(np.float32).max)
-LANES = 512  # sums side by side
+LANES = 512  # sums or maxima side by side; the squares of so few coordinates are added one after the other
+RUN = 4096  # squares that are summed by themselves first, so that rounding errors do not add up along a vector
 MODERATE = (1e-120, 1e120)  # largest magnitudes whose squares neither vanish nor overflow
 
 
@@ -46,11 +47,17 @@ def euclidean_norm(u):
 
     One pass over the squares decides it, unless some vanish or overflow, or one is nearly the whole sum.
     """
-    pieces, width = PARTS if u.size > PARTS * LANES else 1, min(u.size, LANES)
+    pieces, width = shape_of_sums(u)
     sums = np.empty((pieces, width))
     for part in prange(pieces):
         squares_of_piece(u, np.int64(part), sums)
     return root_of_sums(u, sums)
+
+
+@jit
+def shape_of_sums(u):
+    """In how many pieces squares are summed, and in how many lanes of each."""
+    return PARTS if u.size > PARTS * LANES else 1, u.size if u.size <= LANES else SQUARES
 
 
 @jit
@@ -83,7 +90,7 @@ def norm_on_cores(u):
 @jit
 def norm_and_largest(u):
     """|u|_2 as ``euclidean_norm`` finds it, and the largest |u_i|."""
-    pieces, width = PARTS if u.size > PARTS * LANES else 1, min(u.size, LANES)
+    pieces, width = shape_of_sums(u)
     sums, tops = np.zeros((pieces, width)), np.zeros((pieces, 1), u.dtype)
     for part in prange(pieces):
         add_squares(piece(u, part, pieces), sums[part], tops[part])
@@ -96,26 +103,22 @@ norm_and_largest_on_cores = jit(parallel=True)(plain(norm_and_largest))
 @jit
 def add_squares(u, sums, tops):
     """Squares into lanes, and the largest magnitude, of one block after the other."""
-    for start in range(0, u.size, 4 * LANES):
-        block = u[start : start + 4 * LANES]
+    for start in range(0, u.size, RUN):
+        block = u[start : start + RUN]
         sum_squares(block, sums)
         tops[0] = max(tops[0], largest(block))
 
 
 @jit
 def sum_squares(u, sums):
-    """Squares into lanes, which compiles to wide instructions and is in the same order on every machine."""
-    whole = u.size // (4 * LANES) * 4 * LANES
-    for start in range(0, whole, 4 * LANES):  # four at a time: the lanes are read and written less often
-        a, b = u[start : start + LANES], u[start + LANES : start + 2 * LANES]
-        c, d = u[start + 2 * LANES : start + 3 * LANES], u[start + 3 * LANES : start + 4 * LANES]
-        for k in range(LANES):
-            s0, s1, s2, s3 = np.float64(a[k]), np.float64(b[k]), np.float64(c[k]), np.float64(d[k])
-            sums[k] += (s0 * s0 + s1 * s1) + (s2 * s2 + s3 * s3)
-    for start in range(whole, u.size, LANES):
-        block = u[start : start + LANES]
-        for k in range(block.size):
-            sums[k] += np.float64(block[k]) * np.float64(block[k])
+    """Squares into lanes, in the same order on every machine."""
+    for start in range(0, u.size, RUN):
+        run = np.ascontiguousarray(u[start : start + RUN])
+        done = add_many_squares(run, sums) if sums.size == SQUARES else 0
+        for first in range(done, run.size, sums.size):
+            some = run[first : first + sums.size]
+            for k in range(some.size):
+                sums[k] += np.float64(some[k]) * np.float64(some[k])
 
 
 @jit
@@ -130,18 +133,15 @@ def sum_in_order(lanes):
 @jit
 def largest(u):
     """The largest magnitude; NaN where there is one. Bits of magnitudes are in the order of the numbers, and many are compared at a time."""
-    top = np.zeros(1, u.dtype)
     if u.itemsize == 4:
         bits, most, mask = u.view(np.int32), np.int32(0), np.int32(0x7FFFFFFF)
         for i in range(bits.size):
             most = max(np.int32(bits[i] & mask), most)
-        top.view(np.int32)[0] = most
-    else:
-        wide, longest, without_sign = u.view(np.int64), np.int64(0), np.int64(0x7FFFFFFFFFFFFFFF)
-        for i in range(wide.size):
-            longest = max(wide[i] & without_sign, longest)
-        top.view(np.int64)[0] = longest
-    return top[0]
+        return u.dtype.type(np.int32(most).view(np.float32))
+    wide, longest, without_sign = u.view(np.int64), np.int64(0), np.int64(0x7FFFFFFFFFFFFFFF)
+    for i in range(wide.size):
+        longest = max(wide[i] & without_sign, longest)
+    return u.dtype.type(np.int64(longest).view(np.float64))
 
 
 @jit
