@@ -249,3 +249,16 @@ def test_float32_is_the_nearest_number():
         dqq.receive(q, Message(infinite, message.nbits))
     with pytest.raises(ValueError, match="outside the domain"):
         dqq.send(q, 1e39 * u)
+
+
+@pytest.mark.parametrize("options", [{}, {"clip": 2.5}, {"scaler": "l2"}, {"scaler": "l2", "clip": 2.5}], ids=str)
+@pytest.mark.parametrize("dtype", [np.float32, np.float64])
+@pytest.mark.parametrize("dim", [5, 5000, (1 << 17) + 3])
+def test_send_refuses_one_coordinate_that_is_not_finite(dim, dtype, options):
+    for value in (np.nan, -np.nan, np.inf, -np.inf):
+        for place in (0, dim // 2, dim - 1):
+            u = np.ones(dim, dtype)
+            u[place] = value
+            for outside in ("raise", "clip"):
+                with pytest.raises(ValueError, match=f"u: expected finite numbers, .* at index {place}"):
+                    dqq.send(dqq.TernGrad(dim, **options), u, outside=outside)

@@ -5,22 +5,24 @@ from collections import namedtuple
 from typing import NamedTuple
 
 import numpy as np
+from numba import prange
 
 from .. import _checks
+from .._borrowing import borrowed
 from .._generic import jit, on_cores
 from ..bits.fixed import BLOCK, SERIAL_BELOW
 from ..streams import key, words
 from . import blocks, ternary
-from .blocks import encode_block
+from .blocks import PARTS, encode_block, piece
 from .covering import message_rate
 from .domains import count_outside
-from .exact_threshold import largest_magnitude, largest_on_cores
+from .exact_threshold import largest_magnitude
 from .low_precision import norm_to_send
 from .masks import bits_of_some
 from .moments import stretch
-from .norms import NORMS, euclidean_norm, longest_sent, norm_and_largest, norm_and_largest_on_cores
+from .norms import NORMS, euclidean_norm, largest, longest_sent, norm_and_largest, norm_and_largest_on_cores
 from .own import quantizer
-from .ternary import MINUS, PLUS, count_not_finite, tensor_sizes, unit_of
+from .ternary import MINUS, PLUS, tensor_sizes, unit_of
 
 DRAWS = 1 << 30  # equally likely draws, of which a coordinate is kept for its share of the scale
 SCALERS = {"max": np.inf, "l2": 2.0}
@@ -101,17 +103,17 @@ class TernGrad(_Fields):
     def writer(self, u, scale):
         """See ``blocks.send``."""
         many = u.size >= SERIAL_BELOW
-        if self.scaler == np.inf and self.clip == np.inf:
-            norm, limit = on_cores(largest_on_cores, largest_magnitude, many, u), np.inf
-            longest = norm
+        if self.tensors.size > 1:
+            return None
+        if self.scaler == self.clip == np.inf:
+            norm = longest = on_cores(peak_on_cores, largest, many, u)
+            coins = UNCLIPPED
         else:
             length, top = on_cores(norm_and_largest_on_cores, norm_and_largest, many, u)
             norm, limit = clipped(self, u, length, top)
-            longest = top if self.scaler == np.inf else length
-        if self.tensors.size > 1 or not longest <= longest_sent(u, scale):
-            return None
-        sent = np.float32(norm_to_send(norm, u, scale))
-        return Coins(float(limit)), float(unit_of(sent, scale, u)), 3, sent
+            coins, longest = Coins(float(limit)), top if self.scaler == np.inf and length >= 0 else length
+        sent, unit = scale_to_send(norm, longest, u, scale)
+        return (coins, unit, 3, sent) if sent >= 0 else None
 
     def inside(self, u, scale):
         if self.scaler == np.inf:
@@ -152,10 +154,29 @@ class Coins(NamedTuple):
     limit: float
 
 
+UNCLIPPED = Coins(np.inf)
+
+
 @encode_block.register(Coins)
 def _encode_block(quantizer, u, unit, key, first, draws, codes):
     toss(u, np.float64(unit), quantizer.limit, key, first, draws, codes)
-    return count_not_finite(u)
+    return 0.0  # the writer has seen all coordinates
+
+
+@jit(parallel=True)
+def peak_on_cores(u):
+    """``largest`` on all cores."""
+    tops = np.empty(PARTS, u.dtype)
+    for part in prange(PARTS):
+        tops[part] = largest(piece(borrowed(u), part, PARTS))
+    return largest(tops)
+
+
+@jit
+def scale_to_send(norm, longest, u, scale):
+    """The float32 that is sent for s = `norm`, and what + then stands for; NaN unless a message has room for `longest`."""
+    sent = norm_to_send(np.float64(norm), u, scale)
+    return np.float64(sent) if longest <= longest_sent(u, scale) else np.nan, unit_of(sent, scale, u)
 
 
 @jit
