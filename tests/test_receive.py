@@ -32,6 +32,7 @@ def test_one_pass_reads_what_two_read(dim, dtype):
     u = dq.stream(0, "receive").standard_normal(dim).astype(dtype)
     every = [dqq.CoordinateUniform(4.0, levels, dim) for levels in (2, 7, 12, 31, 63, 64, 255, 256)]  # some overflow
     every += [dqq.LowPrecision(levels, dim) for levels in (1, 7, 127, 128)]
+    every += [dqq.UniformScalar(levels, dim) for levels in (2, 6, 64, 256, 512)]
     for q in [*every, dqq.TernGrad(dim), dqq.Threshold(dim), dqq.RATQ(2 * dim**0.5, dim)]:
         for v in (u, 0 * u):
             message, room = dqq.send(q, v, 0.7, outside="clip"), np.full(dim + 2, np.nan, dtype)

@@ -31,7 +31,7 @@ def receive(quantizer, message, scale, shared, out=None):
         return blocks.receive(quantizer, message, scale, shared, out)
     words = check_message(message, dim * levels.bit_length()).words
     q = np.empty(dim, type(scale)) if out is None else out
-    return even_levels.read(words, levels + 1, levels, quantizer.bound * float(scale), q)
+    return even_levels.read(words, levels + 1, levels, quantizer.bound * float(scale) / (levels - 1), q)
 
 
 @quantizer
@@ -172,7 +172,7 @@ def round_any(levels, u, bound, limit, draws, codes):
 def decode_levels(levels, codes, bound, q):
     """The level of every code, (2c + 1 - k) M / (k - 1), into `q`; 0 for the overflow symbol."""
     if codes.itemsize == 1 and any_above(codes, levels - 1) == 0:
-        decode_inside(levels, codes, bound, q)
+        decode_inside(levels, codes, np.float64(bound) / (levels - 1), q)
         return
     of = q.dtype.type
     half_step, shift, overflow, zero = of(np.float64(bound) / (levels - 1)), of(1 - levels), np.int32(levels), of(0)

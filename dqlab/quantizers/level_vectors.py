@@ -13,7 +13,7 @@ from .._vectors import BITS, BYTE, INT, call, every, in_registers, load, opened,
 from ..bits.planes import RUN, RUNS, fields
 
 BYTES, WORDS = ir.VectorType(BYTE, 64), ir.VectorType(BITS, 16)
-TERNARY = 0  # in place of a number of levels: the letters 0, 1 and 2 stand for 0, the bound and minus the bound
+TERNARY = 0  # in place of a number of levels: the letters 0, 1 and 2 stand for 0, the unit and minus the unit
 PLACES = {
     4: (1, 2.0**15),
     8: (5, 2.0**12),

@@ -42,7 +42,7 @@ def receive(quantizer, message, scale, shared, out=None):
     if letters > even_levels.MOST_LETTERS or not 0 < norm <= LARGEST:
         return blocks.receive(quantizer, message, scale, shared, out)
     q = np.empty(dim, type(scale)) if out is None else out
-    return even_levels.read(message.words, letters, letters, norm * float(scale), q)
+    return even_levels.read(message.words, letters, letters, norm * float(scale) / (letters - 1), q)
 
 
 @quantizer

@@ -65,7 +65,7 @@ def read_stretch(words, levels, width, block, ends, like, y, stretch):
     first, bits = stretch * block, range_bits(y.size)
     some = y[first * BLOCK : (first + block) * BLOCK]
     if like.itemsize == 1:
-        wrong = read_levels(words[first * BLOCK // 64 * width :], width, levels, 1.0, some) > levels
+        wrong = read_levels(words[first * BLOCK // 64 * width :], width, levels, 1 / (levels - 1), some) > levels
     elif y.size < BLOCK:
         wrong = read_tail(cuq, words, 1.0, width, levels, y)
     else:

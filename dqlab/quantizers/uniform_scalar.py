@@ -7,13 +7,26 @@ import numpy as np
 
 from .. import _checks
 from .._generic import jit
-from . import blocks
+from ..bits import check_message
+from . import blocks, even_levels
 from .domains import count_outside, slack, within_ball
 from .own import quantizer
+from .verbs import takes_out
 
 MOST_LEVELS = 1 << 30
 POWERS = {1 << k for k in range(1, 31)}
 _Fields = namedtuple("_Fields", "levels dim")
+
+
+@takes_out
+def receive(quantizer, message, scale, shared, out=None):
+    """The `receive` of uniform cells; a class that inherits it may decode its blocks in a way of its own."""
+    levels, dim = quantizer.levels, quantizer.dim
+    if type(quantizer) is not UniformScalar or levels not in POWERS or levels > even_levels.MOST_LETTERS:
+        return blocks.receive(quantizer, message, scale, shared, out)
+    words = check_message(message, dim * (levels.bit_length() - 1)).words
+    q = np.empty(dim, type(scale)) if out is None else out
+    return even_levels.read(words, levels, levels, float(scale) / levels, q)
 
 
 @quantizer
@@ -63,7 +76,7 @@ class UniformScalar(_Fields):
         return math.log2(self.levels)
 
     randomised = False
-    send, receive = blocks.send, blocks.receive
+    send, receive = blocks.send, receive
 
     def encode(self, u, scale, rng, shared):
         codes = np.empty(u.size, np.int64)
