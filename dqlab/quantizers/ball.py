@@ -72,7 +72,7 @@ class Ball(_Fields):
             )
         return cls(lattice, best)
 
-    rate, inside = message_rate, in_unit_ball
+    rate, randomised, inside = message_rate, False, in_unit_ball
 
     def __repr__(self):
         return f"Ball({self.lattice.name}, most={self.most})"

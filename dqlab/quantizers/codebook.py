@@ -76,7 +76,7 @@ class Codebook(_Fields):
         """Dimension n."""
         return self.points.shape[1]
 
-    rate = message_rate
+    rate, randomised = message_rate, False
 
     def encode(self, u, scale, rng, shared):
         return np.array([np.argmin(((u / scale - self.points) ** 2).sum(axis=1))])

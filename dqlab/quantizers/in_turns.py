@@ -57,6 +57,8 @@ class InTurns(_Fields):
         rate = sent * math.log2(levels) / dim  # the one that it has
         return super().__new__(cls, rate, dim, levels, sent)
 
+    randomised = False
+
     def encode(self, u, scale, rng, shared):
         picked, codes = u[places(self, shared)], np.empty(self.sent, np.int64)
         encode_cells(self.levels, picked, scale, codes)

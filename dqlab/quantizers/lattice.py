@@ -117,7 +117,7 @@ class Voronoi(_Fields):
     def __getnewargs__(self):
         return self.lattice, self.levels, self.dim
 
-    rate = UniformScalar.rate
+    rate, randomised = UniformScalar.rate, False
 
     @property
     def blocks(self):

@@ -50,7 +50,7 @@ class ScaledSign(_Fields):
     def __new__(cls, dim):
         return super().__new__(cls, _checks.integer(dim, "dim", 1))
 
-    rate = message_rate
+    rate, randomised = message_rate, False
 
     def encode(self, u, scale, rng, shared):
         codes = np.empty(u.size + 1, np.int64)

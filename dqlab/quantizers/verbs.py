@@ -138,7 +138,7 @@ def sections(quantizer):
 
 @sections.register(object)
 def _one_section(quantizer):
-    return ((length(quantizer), int(alphabet(quantizer))),)
+    return ((plain(length.kernel(quantizer))(quantizer), int(plain(alphabet.kernel(quantizer))(quantizer))),)
 
 
 @generic(compiled=False)
@@ -202,7 +202,7 @@ def _pack_sections(quantizer, codes):
 def _joined(quantizer, codes, packed):
     """One section after the other."""
     parts, start = [], 0
-    for count, letters in sections(quantizer):
+    for count, letters in sections.kernel(quantizer)(quantizer):
         parts.append(packed(codes[start : start + count], letters))
         start += count
     return parts[0] if len(parts) == 1 else concatenate(parts)
@@ -225,7 +225,7 @@ def unpack(quantizer, message):
 @unpack.register(object)
 def unpack_sections(quantizer, message):
     """The codes of a message that is written in ``sections``."""
-    parts = sections(quantizer)
+    parts = sections.kernel(quantizer)(quantizer)
     if len(parts) == 1:
         return possible_codes(quantizer, unpack_radix(message, *parts[0]))
     messages = split(message, [radix_bits(*part) for part in parts])
