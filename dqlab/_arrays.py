@@ -27,6 +27,14 @@ def aligned(A):
 
 
 @jit
+def zeros_aligned(size):
+    """Zeros in float64 that begin a line of the cache, for compiled code."""
+    room = np.zeros(size + 8)
+    start = -np.int64(room.ctypes.data) % 64 // 8
+    return room[start : start + size]
+
+
+@jit
 def copy_to(x, place):
     """``place[:] = x``."""
     for i in range(x.size):

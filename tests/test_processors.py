@@ -13,6 +13,7 @@ import pytest
 import dqlab as dq
 from dqlab import _mixing, _vectors
 from dqlab import quantizers as dqq
+from dqlab.problems.several import quadratics
 from dqlab.quantizers import rounding
 from dqlab.quantizers.norms import euclidean_norm, norm_and_largest
 
@@ -30,6 +31,8 @@ def digests():
             message = dqq.send(q, u, outside="clip")
             both = message.to_bytes() + dqq.receive(q, message, dtype(1)).tobytes()
             found[f"{q} in {u.dtype}"] = hashlib.sha256(both).hexdigest()
+    X = dq.stream(0, "points").integers(-9, 9, (40, 7)).astype(float)  # whole numbers: no product is rounded
+    found["quadratics"] = quadratics(X.T @ X, X, X[0]).tolist()
     return found
 
 

@@ -96,7 +96,7 @@ def run_over(
         "distance": trace.distance,
         "loss": mean_values(quadratics, kept.iterates) if quadratics else trace.loss,
         "bits_up": bits_up[recorded],
-        "bits_down": (np.arange(steps + 1) * down)[recorded],
+        "bits_down": np.arange(0, (steps + 1) * down, down)[recorded],
         "seconds": seconds_of(link or USUAL_LINK, bits_up[1:] - bits_up[:-1], down)[recorded],
         "inputs": sent[..., SIZE].reshape(shape).copy(),
         "ranges": ranges,
@@ -120,7 +120,7 @@ def with_iterates(trace: Trace) -> Trace:
 
 def seconds_of(link: Link, up: np.ndarray, down: int) -> np.ndarray:
     """How long the first 0, 1, ... steps take."""
-    if (up == up[0]).all():
+    if up.argmin() == up.argmax():  # all alike; quicker than a comparison of each
         return np.arange(up.size + 1) * link.seconds(int(up[0]), down)
     sizes, which = np.unique(up, return_inverse=True)
     each = np.array([link.seconds(int(size), down) for size in sizes])

@@ -186,7 +186,7 @@ def checked_ranges(ranges, shape):
     ranges = _checks.vector(ranges, "ranges", *shape) if len(shape) == 1 else _checks.matrix(ranges, "ranges")
     if ranges.shape != shape:
         raise ValueError(f"ranges: expected shape {shape}, got {ranges.shape}")
-    if (ranges <= 0).any():
+    if ranges.size and ranges.item(ranges.argmin()) <= 0:
         raise ValueError(f"ranges: expected positive dynamic ranges, got {ranges.min()}")
     return ranges.astype(np.float64, copy=False)
 

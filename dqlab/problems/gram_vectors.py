@@ -6,9 +6,10 @@ For n in the hundreds rows are short, and a compiler's loop would spend as long 
 from llvmlite import ir
 from numba.core import cgutils, types
 
-from .._vectors import COMPILED, INT, every, in_registers, load, opened, pick, spread, store, whole_steps
+from .._vectors import COMPILED, INT, WIDE, every, in_registers, load, opened, pick, spread, store, whole_steps
 
 POINTS = 32  # whose values are found together
+ROWS = 2 if WIDE else 1  # that share a reading of the points: as many as the registers have room for
 FOUR, MANY = ir.VectorType(ir.DoubleType(), 4), ir.VectorType(ir.DoubleType(), POINTS)
 
 
@@ -69,25 +70,43 @@ def four_rows(builder, gram, x, out, i):
     store(builder, builder.fadd(load(builder, out, i, FOUR), sums_of_lanes(builder, *map(builder.load, sums))), out, i)
 
 
+def add_terms(builder, arrays, first, count):
+    """Add to the values at all points what `count` rows from `first` on bring, up to the diagonal."""
+    gram, points, moment, out = arrays
+    rows = [builder.add(first, INT(k)) for k in range(count)]
+
+    def coordinate(j):
+        return load(builder, points, builder.mul(j, INT(POINTS)), MANY)
+
+    def weight(i, j):
+        return entry(builder, gram, builder.add(builder.mul(i, moment.nitems), j), MANY)
+
+    def begun(i):
+        half = builder.fmul(weight(i, i), every(MANY, 0.5))
+        return plus_product(builder, builder.fneg(entry(builder, moment, i, MANY)), half, coordinate(i))
+
+    slopes = [cgutils.alloca_once_value(builder, begun(i)) for i in rows]
+    with whole_steps(builder, first, 1) as j:
+        some = coordinate(j)
+        for i, slope in zip(rows, slopes, strict=True):
+            builder.store(plus_product(builder, builder.load(slope), weight(i, j), some), slope)
+    for k, i in enumerate(rows):
+        slope = builder.load(slopes[k])
+        for j in rows[:k]:
+            slope = plus_product(builder, slope, weight(i, j), coordinate(j))
+        store(builder, plus_product(builder, load(builder, out, INT(0), MANY), slope, coordinate(i)), out, INT(0))
+
+
 @in_registers
 def _many_quadratics(typing, gram, columns, moment, out):
     def write(context, builder, signature, arguments):
-        matrix, points, linear, result = opened(context, builder, signature, arguments)
+        *_, linear, result = arrays = opened(context, builder, signature, arguments)
         store(builder, every(MANY, 0.0), result, INT(0))
-
-        def coordinate(j):
-            return load(builder, points, builder.mul(j, INT(POINTS)), MANY)
-
-        with whole_steps(builder, linear.nitems, 1) as i:
-            row = builder.mul(i, linear.nitems)
-            half = builder.fmul(entry(builder, matrix, builder.add(row, i), MANY), every(MANY, 0.5))
-            first = plus_product(builder, builder.fneg(entry(builder, linear, i, MANY)), half, coordinate(i))
-            slope = cgutils.alloca_once_value(builder, first)
-            with whole_steps(builder, i, 1) as j:
-                weight = entry(builder, matrix, builder.add(row, j), MANY)
-                builder.store(plus_product(builder, builder.load(slope), weight, coordinate(j)), slope)
-            total = plus_product(builder, load(builder, result, INT(0), MANY), builder.load(slope), coordinate(i))
-            store(builder, total, result, INT(0))
+        with whole_steps(builder, linear.nitems, ROWS) as i:
+            add_terms(builder, arrays, i, ROWS)
+        done = builder.and_(linear.nitems, INT(-ROWS))
+        with builder.if_then(builder.icmp_signed("<", done, linear.nitems)):
+            add_terms(builder, arrays, done, 1)
         return context.get_dummy_value()
 
     return types.void(gram, columns, moment, out), write

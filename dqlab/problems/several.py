@@ -6,6 +6,7 @@ from typing import Any
 
 import numpy as np
 
+from .._arrays import zeros_aligned
 from .._generic import jit
 from .gram_vectors import POINTS, many_quadratics
 from .least_squares import LeastSquares
@@ -20,18 +21,21 @@ def least_squares_of(problem: Any) -> tuple[LeastSquares, ...]:
 
 def mean_values(parts: tuple[LeastSquares, ...], X: np.ndarray) -> np.ndarray:
     """The mean of least squares at every row of X."""
-    total = np.zeros(len(X))
-    for part in parts:
-        gram, moment = np.ascontiguousarray(part.gram, np.float64), np.ascontiguousarray(part.moment, np.float64)
-        total += part.offset + quadratics(gram, X, moment)
-    return total / len(parts)
+    first, *others = (values(part, X) for part in parts)
+    return sum(others, first) / len(parts) if others else first
+
+
+def values(problem: LeastSquares, X: np.ndarray) -> np.ndarray:
+    """One least squares at every row of X."""
+    gram, moment = np.ascontiguousarray(problem.gram, np.float64), np.ascontiguousarray(problem.moment, np.float64)
+    return problem.offset + quadratics(gram, X, moment)
 
 
 @jit
 def quadratics(gram: Any, X: Any, moment: Any) -> Any:
     """``quadratic`` at every row of X; `gram` and `moment` are contiguous and float64."""
     count, dim = X.shape
-    out, columns = np.empty(count + POINTS), np.zeros((dim, POINTS))
+    out, columns = np.empty(count + POINTS), zeros_aligned(dim * POINTS).reshape(dim, POINTS)
     for first in range(0, count, POINTS):
         some = X[first : first + POINTS]
         for j in range(dim):
