@@ -24,6 +24,7 @@ from timing import side_by_side
 
 import dqlab as dq
 from dqlab._arrays import aligned
+from dqlab._vectors import REGISTER
 
 
 def installed(name: str) -> Any:
@@ -94,7 +95,8 @@ def receiving(u: np.ndarray, threads: int) -> list[list[str]]:
         if not kernel:
             continue
         _, levels, width = kernel
-        message, data = dq.quantizers.send(quantizer, u), np.zeros(DIM * width // 8, np.uint8)
+        message, data = dq.quantizers.send(quantizer, u), np.empty(DIM * width // 8, np.uint8)
+        plain_kernels.ENCODE[1](u, *kernel, data)
 
         def of_arrays(data: Any = data, width: int = width) -> Any:
             parts = np.stack(arrays.unpacked(data, width)) if width < 8 else data
@@ -133,6 +135,7 @@ def beside_kernel(reading: bool, u: np.ndarray, threads: int, rounds: int) -> st
         ours = partial(q.send, quantizer, u, rng=rng)
         theirs = partial(plain_kernels.ENCODE[useful], u, norm, levels, width, data)
         if reading:
+            theirs()  # zeros that were never written would all lie in one page of memory, which the cache holds
             ours = partial(q.receive, quantizer, ours(), out=out)
             theirs = partial(plain_kernels.DECODE[useful], data, 1.0, levels, width, out)
         found.append(ratios({"dqlab": ours, "kernel": theirs}, threads, rounds)["kernel"])
@@ -227,7 +230,11 @@ def main() -> None:
     write("runs", ["Run", "NumPy loop"], running())
     versions = [["Python", platform.python_version()], ["NumPy", np.__version__], ["numba", numba.__version__]]
     versions += [["PyTorch", torch.__version__]] if torch else []
-    write("machine", ["Machine", processor()], [["Cores", str(CORES)], *versions])
+    write(
+        "machine",
+        ["Machine", processor()],
+        [["Cores", str(CORES)], ["Vector registers", f"{REGISTER} bytes"], *versions],
+    )
 
 
 if __name__ == "__main__":
