@@ -25,6 +25,7 @@ from .own import quantizer
 from .ternary import MINUS, PLUS, tensor_sizes, unit_of
 
 DRAWS = 1 << 30  # equally likely draws, of which a coordinate is kept for its share of the scale
+TOGETHER = 512  # coordinates that draw at a time: so few that memory keeps sending the next ones meanwhile
 SCALERS = {"max": np.inf, "l2": 2.0}
 _Fields = namedtuple("_Fields", "dim scaler clip tensors")
 
@@ -203,9 +204,12 @@ def clipped(quantizer, v, norm, top):
 @jit
 def toss(u, unit, limit, key, first, draws, codes):
     """A coin for every coordinate, with draws from number `first`, an even one, on."""
-    words(key, first // 2, draws[: (u.size + 1) // 2])
     per_draw, cap = DRAWS / unit if unit > 0 else 0.0, DRAWS * min(limit / unit, 1.0) if unit > 0 else 0.0
-    keep(u, u.dtype.type(per_draw), u.dtype.type(cap), draws.view(np.int32), codes)
+    u, draws, codes, of = borrowed(u), borrowed(draws), borrowed(codes), u.dtype.type
+    for at in range(0, u.size, TOGETHER):
+        some = u[at : at + TOGETHER]
+        words(key, (first + at) // 2, draws[: (some.size + 1) // 2])
+        keep(some, of(per_draw), of(cap), draws.view(np.int32), codes[at:])
 
 
 @jit
