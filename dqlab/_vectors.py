@@ -110,7 +110,7 @@ def prefetch(builder: Any, at: Any) -> None:
 
 
 def prefetch_ahead(builder: Any, array: Any, at: Any, size: int) -> None:
-    """Ask for the `size` bytes that lie `AHEAD` of number `at`. Processors look only as far as the end of a page."""
+    """Ask for the `size` bytes that lie `AHEAD` of number `at`, so that memory works while the loop computes."""
     first = builder.bitcast(builder.gep(array.data, [at]), cgutils.voidptr_t)
     for line in range(0, size, 64):
         prefetch(builder, builder.gep(first, [INT(AHEAD + line)]))

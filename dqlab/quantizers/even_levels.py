@@ -35,20 +35,20 @@ def read(words: np.ndarray, letters: int, levels: int, unit: float, q: np.ndarra
 def read_levels(words, width, levels, unit, q):
     """Unpack and decode, block by block; the largest code."""
     words, q, largest = borrowed(words), borrowed(q), 0
-    data = words.view(np.uint8)
+    data, room = words.view(np.uint8), np.empty(BLOCK, np.uint8)
     for start in range(0, q.size, BLOCK):
         some = q[start : start + BLOCK]
         top = read_block(data[start // 8 * width :], width, levels, unit, some) if WIDE and some.size == BLOCK else -1
         if top < 0 or TERNARY != levels <= top:  # not read yet, or with a letter for overflow
-            top = read_in_two_steps(words[start // 64 * width :], width, levels, unit, some)
+            top = read_in_two_steps(words[start // 64 * width :], width, levels, unit, room, some)
         largest = max(largest, top)
     return largest
 
 
 @jit
-def read_in_two_steps(words, width, levels, unit, q):
-    """Unpack a block, or what follows the last one, and decode it; the largest code."""
-    codes = np.empty(q.size, np.uint8)
+def read_in_two_steps(words, width, levels, unit, room, q):
+    """Unpack a block, or what follows the last one, into `room`, and decode it; the largest code."""
+    codes = borrowed(room)[: q.size]
     top = unpack_bytes(words.view(np.uint8), width, codes) if q.size == BLOCK else unpack_last(words, width, codes)
     if levels == TERNARY:
         signed_unit(codes, unit, q)
