@@ -154,13 +154,15 @@ def test_absolute_errors_do_not_compare_on_networks():
 
 
 def test_the_kept_short_run_again():
-    """Its first steps, made anew. From the second on the rounding of BLAS shows: its kernels and threads move a loss by up to 3 %."""
+    """Its first steps, made anew with SciPy's BLAS on two threads, as they were: one thread rounds otherwise, and the run magnifies that."""
+    import scipy.linalg.cython_blas  # noqa: F401  (a limit reaches only libraries that are loaded)
+
     kept = xu.kept_images("short")
-    with threadpool_limits(1, "blas"):
+    with threadpool_limits(2, "blas"):
         again = short_run(3)
     assert kept.meta["steps"] == 24 and np.shape(kept.meta["kernels"]) == (5, 5, 20)
     assert np.allclose(again.frame, kept.frame[:4], atol=0.01, equal_nan=True)
-    assert np.allclose(again.meta["loss"], kept.meta["loss"][:4], rtol=[1e-6, 1e-6, 0.02, 0.05])
+    assert np.allclose(again.meta["loss"], kept.meta["loss"][:4], rtol=[1e-6, 1e-6, 0.02, 0.02])
 
 
 def solutions():
