@@ -7,6 +7,8 @@ from typing import Any, TypeVar
 from numba.core import types
 from numba.extending import lower_builtin, type_callable
 
+from ._jit import features
+
 Value = TypeVar("Value")
 SOURCE = hashlib.blake2b(Path(__file__).read_bytes(), digest_size=8).hexdigest()
 
@@ -31,7 +33,7 @@ def _write(context: Any, builder: Any, signature: Any, arguments: Any) -> Any:
 
 
 def _without_owner(context: Any, builder: Any, kind: Any, value: Any) -> Any:
-    if isinstance(kind, types.Array):
+    if isinstance(kind, types.Array) and features.use("borrowing"):
         view = context.make_array(kind)(context, builder, value)
         view.meminfo = view.meminfo.type(None)
         return view._getvalue()

@@ -1,6 +1,6 @@
 """How dqlab compiles and caches: two decorators, ``jit`` and ``generic``.
 
-No other file deals with numba's cache. Nothing is compiled when dqlab is imported.
+Nothing is compiled when dqlab is imported.
 """
 
 import functools
@@ -11,9 +11,10 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 
 import numba
-from numba.core import types
-from numba.extending import models, register_model
+from numba import types
+from numba.extending import typeof_impl
 
+from ._jit import dispatch, features, wrappers
 from ._kernels import KernelCache
 
 _unchecked = ContextVar("dqlab_unchecked", default=False)
@@ -60,26 +61,21 @@ def jit(function=None, *, parallel=False, inline="never", fastmath=False, cache=
         return functools.partial(jit, **options, cache=cache, inner=inner)
     own = (function.__module__ or "").startswith("dqlab.")
     # Nobody calls the library's own functions from C, and what C would call takes time to compile. Python calls what is not `inner`.
-    options |= {"no_cfunc_wrapper": inner or own, "no_cpython_wrapper": inner}
-    compiled = numba.njit(nogil=True, error_model="numpy", **options)(function)
-    compiled = for_python(compiled)
+    options |= wrappers.build_options(from_python=not inner, from_c=not (inner or own))
+    compiled = build_dispatcher(function, nogil=True, error_model="numpy", nopython=True, **options)
     cache = own if cache is None else cache
-    if cache and not numba.config.DISABLE_JIT:
+    if cache and features.use("cache"):
         compiled._cache = KernelCache(compiled, lambda value: isinstance(value, Verb))
     return compiled
 
 
-def for_python(compiled):
-    """Let Python run the source of a compiled function that it could not call: one made with `inner`, here or in another process."""
-    if getattr(compiled, "targetoptions", {}).get("no_cpython_wrapper"):
-        compiled.add_overload = functools.partial(_add_inside, compiled)
-        compiled._compile_for_args = lambda *args, **kwargs: functools.partial(_call_source, compiled.py_func)
-    return compiled
+def build_dispatcher(function, signatures=None, **options):
+    """``numba.jit`` with symbol names that no other process uses; Python runs the source of an `inner` function."""
+    if features.has("cache"):
+        from ._jit.numbering import NumberingCompiler
 
-
-def _add_inside(compiled, result):
-    """What numba's ``add_overload`` does, but for the function that Python would call."""
-    compiled.overloads[tuple(result.signature.args)] = result
+        options["pipeline_class"] = NumberingCompiler
+    return wrappers.redirect_calls(numba.jit(signatures, **options)(function), _call_source)
 
 
 def _call_source(function, *args, **kwargs):
@@ -166,7 +162,7 @@ class Verb:
         self._compiled_signature = signature.replace(parameters=compiled_parameters)
         self._defaults = tuple(p.default for p in compiled_parameters)
         self._needed = self._defaults.count(inspect.Parameter.empty)
-        self._numba_type_ = _VerbType(self)
+        self._numba_type = dispatch.build_type(self)
 
     def __call__(self, *args, **kwargs):
         if _unchecked.get():
@@ -261,35 +257,9 @@ class Verb:
         return self._kernels[cls]
 
 
-class _VerbType(types.Callable, types.Dummy):
-    """The numba type of a verb: a function whose calls go to the kernel for the first argument's class."""
-
-    def __init__(self, verb):
-        self._verb = verb
-        super().__init__(f"verb({verb.__module__}.{verb.__qualname__})")
-
-    def get_call_type(self, context, args, kws):
-        """The signature of a call; a missing argument has the type of its default."""
-        signature = self._verb._compiled_signature
-        bound = signature.bind(*args, **dict(kws))
-        kernel = self._verb.compiled_kernel(next(iter(bound.arguments.values())))
-        if kernel is None:
-            return None
-        every = [
-            bound.arguments[name] if name in bound.arguments else numba.typeof(parameter.default)
-            for name, parameter in signature.parameters.items()
-        ]
-        found = types.Dispatcher(kernel).get_call_type(context, every, {})
-        return found and found.replace(pysig=signature)
-
-    def get_call_signatures(self):
-        return [], True
-
-    def get_impl_key(self, sig):
-        return self._verb.compiled_kernel(sig.args[0]).get_overload(sig.args)
-
-
-register_model(_VerbType)(models.OpaqueModel)
+@typeof_impl.register(Verb)
+def _type_of(verb, context):
+    return verb._numba_type
 
 
 def generic(stub=None, *, compiled=True, inner=False):

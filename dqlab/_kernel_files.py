@@ -10,7 +10,7 @@ import os
 import warnings
 from pathlib import Path
 
-from numba.core import config
+from numba import config
 
 LIMIT = 10**9
 """How many bytes the folder may hold."""

@@ -14,9 +14,10 @@ from typing import Any
 import llvmlite
 import numba
 import numpy as np
-from numba.core import config, sigutils
+from numba import config
 
 from . import _linking
+from ._jit import features
 from ._kernel_files import folder, kept
 from ._reach import Reach
 
@@ -25,7 +26,7 @@ _FORMAT = "large kernels by name"  # part of the digest: files of another format
 
 
 class KernelCache:
-    """The cache of a compiled function, with the interface that numba expects.
+    """The cache of a compiled function, with the interface that numba expects. It needs the feature "cache".
 
     Parameters
     ----------
@@ -44,36 +45,43 @@ class KernelCache:
 
     def load_overload(self, sig: Any, target_context: Any) -> Any:
         """The kernel for these argument types, or None if it has to be compiled."""
+        from ._jit.numbering import number_next
+
         target_context.refresh()
-        name = self._name(sig, target_context.codegen())
+        name, _ = self._name(sig, target_context.codegen())
         if not name:
             return None
         with contextlib.suppress(LookupError):
             return _linking.load(name)
-        _linking.number_next(self._dispatcher.py_func, name)
+        number_next(self._dispatcher.py_func, name)
         return None
 
     def save_overload(self, sig: Any, result: Any) -> None:
         """Cache a kernel that has just been compiled."""
-        name = self._name(sig, result.codegen)
+        name, reach = self._name(sig, result.library.codegen)
         if name and not result.lifted and not result.library.has_dynamic_globals:
+            if reach.parallel:  # before 0.63 numba starts no threads when it loads a caller, which then crashes
+                result = result._replace(reload_init=[*result.reload_init, numba.get_num_threads])
             _linking.save(name, result, copied=self._dispatcher.targetoptions.get("forceinline", False))
 
     def flush(self) -> None:
         """Nothing to do: a kernel whose sources changed has another name."""
 
-    def _name(self, sig: Any, codegen: Any) -> str | None:
-        """The name of the kernel's file; None for a kernel that is not to be cached."""
-        arguments, _ = sigutils.normalize_signature(sig)
+    def _name(self, sig: Any, codegen: Any) -> tuple[str | None, Reach]:
+        """The name of the kernel's file (None for a kernel that is not to be cached), and what the kernel reaches."""
+        from numba.core.sigutils import normalize_signature
+
+        arguments, _ = normalize_signature(sig)
         reach = Reach(self._dispatcher, arguments, self._is_verb)
         if not all(_is_kept(value) for value in [*reach.classes.values(), *reach.registered]):
-            return None
+            return None, reach
         made_by = [_FORMAT, platform.python_version(), numba.__version__, llvmlite.__version__, np.__version__]
         made_by += [str(getattr(config, name, None)) for name in _SETTINGS]
+        made_by += filter(features.has, features.FEATURES)
         text = repr((reach.digest(), [str(a) for a in arguments], codegen.magic_tuple(), made_by))
         function = self._dispatcher.py_func
         name = f"{function.__module__}.{function.__qualname__}".replace("<locals>.", "").replace("<lambda>", "lambda")
-        return f"{name}-{hashlib.blake2b(text.encode(), digest_size=16).hexdigest()}.kernel"
+        return f"{name}-{hashlib.blake2b(text.encode(), digest_size=16).hexdigest()}.kernel", reach
 
 
 def _is_kept(value: Any) -> bool:

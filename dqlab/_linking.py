@@ -2,51 +2,21 @@
 
 numba copies the code of each function into all that call it, and optimises it there again. Small functions become fast that way, but large
 ones stay as they were, and copying them took up to half the time of a first run. So the callers of a large kernel get its name alone.
-The name contains the digest that names the kernel's file: in every process it means the same code.
+The name contains the digest that names the kernel's file (see `_jit.numbering`): in every process it means the same code.
 """
 
 from __future__ import annotations
 
-import itertools
-import os
 import pickle
-from types import FunctionType
 from typing import Any, NamedTuple
 
 import llvmlite.binding as llvm
-from numba.core import serialize
-from numba.core.bytecode import FunctionIdentity
-from numba.core.compiler import CompileResult
-from numba.core.registry import cpu_target
 
 from . import _kernel_files as files
+from ._jit import features
 
 LARGE = 400
 """How many instructions make a function one that LLVM would not copy into its callers anyway."""
-
-# numba numbers the functions that a process compiles, and names their machine code by these numbers. Here kernels of several processes come
-# together, and two functions with one name would be confused. So kernels with a file have numbers of their own, and for all others every
-# process starts to count at a random one.
-FunctionIdentity._unique_ids = itertools.count(int.from_bytes(os.urandom(6), "little") << 20)
-_numbers: dict[FunctionType, int] = {}
-_identify: Any = vars(FunctionIdentity)["from_function"].__func__
-
-
-def _numbered(cls: type, function: FunctionType) -> Any:
-    identity = _identify(cls, function)
-    number = _numbers.pop(function, None)
-    if number is not None:
-        identity.unique_id = number
-        identity.unique_name = f"{identity.func_qualname}${number}"
-    return identity
-
-
-FunctionIdentity.from_function = classmethod(_numbered)  # type: ignore[method-assign, assignment]
-
-
-def number_next(function: FunctionType, name: str) -> None:
-    """Number a function, when it is compiled next, by the digest in the name of its file."""
-    _numbers[function] = int(name.rpartition("-")[2].removesuffix(".kernel"), 16)
 
 
 class Part(NamedTuple):
@@ -73,6 +43,9 @@ _present: dict[str, Any] = {}  # the kernels of this process by the names of the
 def load(name: str) -> Any:
     """The kernel with this name, after all that it calls by name; a LookupError if one of them is missing or damaged."""
     if name not in _present:
+        from numba.core.compiler import CompileResult
+        from numba.core.registry import cpu_target
+
         data = files.read(name)
         try:
             by_name, parts, payload = pickle.loads(data)
@@ -81,19 +54,22 @@ def load(name: str) -> Any:
         for part in parts:
             load(part)
         result = CompileResult._rebuild(cpu_target.target_context, *payload)
-        result.library._reload_init.update(result.reload_init, map(Part, parts))
+        if features.has("linking"):
+            result.library._reload_init.update(result.reload_init, map(Part, parts))
         _add(name, result, by_name)
     return _present[name]
 
 
 def save(name: str, result: Any, copied: bool) -> None:
     """Keep a kernel that has just been compiled; with `copied` its callers get its code, however long it is."""
-    by_name = not copied and is_large(result)
+    import cloudpickle
+
+    by_name = not copied and features.use("linking") and is_large(result)
     if by_name:
         show_names(result)
     parts = [part.name for part in result.reload_init if isinstance(part, Part)]
     others = [other for other in result.reload_init if not isinstance(other, Part)]
-    files.write(name, serialize.dumps((by_name, parts, result._replace(reload_init=others)._reduce())))
+    files.write(name, cloudpickle.dumps((by_name, parts, result._replace(reload_init=others)._reduce())))
     _add(name, result, by_name)
 
 

@@ -13,8 +13,8 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-from numba.core import types
-from numba.core.dispatcher import Dispatcher
+from numba import types
+from numba.extending import is_jitted
 
 from .bytecode import nested, text_of
 from .sources import is_installed
@@ -40,11 +40,14 @@ class Reach:
         The reached NamedTuples by name.
     registered : list
         The kernels that reached verbs have for them.
+    parallel : bool
+        Whether a reached function is compiled with ``parallel=True``.
     """
 
     def __init__(self, dispatcher: Any, arguments: Any, is_verb: Callable[[Any], bool]) -> None:
         self.classes: dict[str, type] = {}
         self.registered: list[Any] = []
+        self.parallel = False
         self._is_verb = is_verb
         self._verbs: dict[int, Any] = {}
         self._texts: set[str] = set()
@@ -63,7 +66,8 @@ class Reach:
         if id(value) in self._seen:
             return
         self._seen[id(value)] = value  # kept, so that no other value gets its id
-        if isinstance(value, Dispatcher):
+        if is_jitted(value):
+            self.parallel |= bool(value.targetoptions.get("parallel"))
             options = sorted((name, _same_everywhere(option)) for name, option in value.targetoptions.items())
             self._texts.add(f"{name_of(value.py_func)} {options} {self._text(value.py_func)}")
         elif self._is_verb(value):
@@ -81,12 +85,12 @@ class Reach:
         for verb in self._verbs.values():
             for cls in [*self.classes.values(), object]:
                 kernel = verb._kernels.get(cls)
-                if isinstance(kernel, Dispatcher) and id(kernel) not in self._seen:
+                if is_jitted(kernel) and id(kernel) not in self._seen:
                     self._texts.add(f"{name_of(verb)} of {name_of(cls)}: {name_of(kernel)}")
                     self.registered.append(kernel)
                     yield kernel
 
-    def _text(self, function: python.FunctionType) -> str:
+    def _text(self, function: Any) -> str:
         """A function's own code, with what its names refer to; these objects are then visited in turn."""
         parts = list(nested(function.__code__))
         names = {name for code in parts for name in code.co_names}

@@ -18,9 +18,9 @@ from typing import Any, NamedTuple
 
 import cloudpickle
 import numpy as np
-from numba.core.serialize import ReduceMixin
 
-from ._generic import Verb, for_python
+from ._generic import Verb, build_dispatcher
+from ._jit.pickling import read_definition
 from .fingerprint import fingerprint, registered_verbs
 from .running import Loaded, OtherSources, loaded, others
 
@@ -120,13 +120,11 @@ class _Pickler(cloudpickle.Pickler):
         self.met: list[type | Verb] = []  # classes and verbs whose registrations have to be sent, too
 
     def reducer_override(self, value: Any) -> Any:
-        if isinstance(value, (Verb, ReduceMixin)) and (place := _place(value)):
+        from_numba = str(type(value).__module__).startswith("numba.")  # what one of its decorators returned
+        if (from_numba or isinstance(value, Verb)) and (place := _place(value)):
             return _import, place
-        if isinstance(value, ReduceMixin):  # numba's compiled functions: their source is sent
-            states = value._reduce_states()
-            if "py_func" in states:  # compiled once for all parcels, and again after the function has changed
-                states["uuid"] = self._packer.state_of(value)
-            return _rebuild, (value._reduce_class(), states)
+        if from_numba and (definition := read_definition(value)):  # a compiled function: its source is sent
+            return _rebuild, (self._packer.state_of(value), *definition)
         if isinstance(value, (Verb, type)):
             self.met.append(value)
         return (_verb, (_name_of(value),)) if isinstance(value, Verb) else super().reducer_override(value)
@@ -145,8 +143,15 @@ def _import(module: str, name: str) -> Any:
     return operator.attrgetter(name)(importlib.import_module(module))
 
 
-def _rebuild(cls: Any, states: dict[str, Any]) -> Any:
-    return for_python(cls._rebuild(**states))
+_dispatchers: dict[tuple[str, str], Any] = {}
+
+
+def _rebuild(state: str, function: Any, signatures: list[Any] | None, options: dict[str, Any]) -> Any:
+    """Return the dispatcher of a function that arrived: one for all parcels, and a new one after it has changed."""
+    key = state, repr((signatures, options["locals"]))
+    if key not in _dispatchers:
+        _dispatchers[key] = build_dispatcher(function, signatures, **options)
+    return _dispatchers[key]
 
 
 _imported: dict[str, str] = {}  # module -> digest, for what loky's workers may have imported: they outlive a sweep

@@ -416,6 +416,5 @@ def test_python_runs_the_source_of_what_only_compiled_code_calls():
         return 2 * x
 
     assert jit(lambda x: double(x))(3) == 6 == double(3)
-    states = double._reduce_states() | {"uuid": "another process"}
-    arrived = travel._rebuild(double._reduce_class(), states)
+    arrived = travel.Packer().pack(double).open()
     assert arrived is not double and jit(lambda x: arrived(x))(3) == 6 == arrived(3)

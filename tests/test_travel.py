@@ -5,6 +5,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import numba
 import numpy as np
 import pytest
 
@@ -201,3 +202,12 @@ def test_a_worker_with_other_sources_says_so():
     other = parcel._replace(loaded=("another tree", (("dqlab.streams", "another digest"), ("no_such_module", "sent"))))
     with pytest.raises(OtherSources, match="a worker runs another state of dqlab.streams than this process"):
         other.open()
+
+
+def test_a_compiled_function_keeps_its_signatures_and_options():
+    declared = numba.njit("float32(float32)")(lambda x: x / 3)
+    lazy = numba.njit(error_model="numpy")(lambda x, y: x / y)
+    assert lazy(1, 2) == 0.5
+    declared_there, lazy_there = Packer().pack((declared, lazy)).open()
+    assert declared_there is not declared and declared_there(1) == declared(1) != 1 / 3
+    assert lazy_there is not lazy and lazy_there(1.5, 0.0) == float("inf")

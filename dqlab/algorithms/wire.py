@@ -6,10 +6,10 @@ import math
 from typing import Any, NamedTuple
 
 import numpy as np
-from numba._dispatcher import compute_fingerprint
 from numba.extending import typeof_impl
 
 from .._generic import generic, jit
+from .._jit import features
 from ..quantizers import dynamic_range, nbits, overflows, quantize, turn
 from ..quantizers.verbs import draws
 from ..streams import stream
@@ -32,7 +32,6 @@ class Wire(NamedTuple):
 _types: dict[Any, Any] = {}
 
 
-@typeof_impl.register(Wire)
 def _type_of(wire: Wire, context: Any) -> Any:
     """The type of a wire, cached. For a tuple with generators numba infers it at every call, which takes as long as a hundred steps."""
     try:
@@ -43,6 +42,12 @@ def _type_of(wire: Wire, context: Any) -> Any:
     if key not in _types:
         _types[key] = typeof_impl.dispatch(tuple)(wire, context)
     return _types[key]
+
+
+if features.use("fingerprints"):
+    from numba._dispatcher import compute_fingerprint
+
+    typeof_impl.register(Wire)(_type_of)
 
 
 class ExactWire(NamedTuple):

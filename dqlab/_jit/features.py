@@ -1,0 +1,138 @@
+"""The private names of numba that dqlab uses, grouped by the feature that needs them.
+
+Any release of numba may remove one. Code that uses such a name asks `use` first, and otherwise takes a slower route
+through numba's documented interface, with the same results. ``DQLAB_PUBLIC_NUMBA=1`` takes that route everywhere.
+"""
+
+import functools
+import importlib
+import inspect
+import os
+import warnings
+from typing import Any, NamedTuple
+
+import numba
+
+
+class Feature(NamedTuple):
+    """The `names` that a feature needs, as "owner:attribute", and the `cost` of doing without it."""
+
+    cost: str
+    names: tuple[str, ...]
+
+
+FEATURES = {
+    # numba's own cache is no substitute: it ignores edits in other files, and would run stale kernels.
+    "cache": Feature(
+        "kernels are compiled again in every process",
+        (
+            "dispatcher:_cache",
+            "dispatcher:targetctx.refresh",
+            "dispatcher:targetoptions",
+            "library:codegen.magic_tuple",
+            "library:has_dynamic_globals",
+            "numba.core.bytecode:FunctionIdentity._unique_ids",
+            "numba.core.caching:NullCache.load_overload",
+            "numba.core.caching:NullCache.save_overload",
+            "numba.core.compiler:CompileResult._rebuild",
+            "numba.core.compiler:CompileResult._reduce",
+            "numba.core.compiler:CompileResult.lifted",
+            "numba.core.compiler:CompileResult.reload_init",
+            "numba.core.compiler:Compiler.compile_extra",
+            "numba.core.registry:cpu_target",
+            "numba.core.sigutils:normalize_signature",
+        ),
+    ),
+    "linking": Feature(
+        "large kernels take longer to compile",
+        (
+            "library:_final_module",
+            "library:_reload_init",  # from numba 0.63 on
+            "library:_shared_module",
+            "library:get_defined_functions",
+            "numba.core.funcdesc:FunctionDescriptor.llvm_cfunc_wrapper_name",
+            "numba.core.funcdesc:FunctionDescriptor.llvm_cpython_wrapper_name",
+        ),
+    ),
+    "wrappers": Feature(
+        "unused wrappers for calls from Python and C are compiled",
+        (
+            "dispatcher:_compile_for_args",
+            "dispatcher:add_overload",
+            "dispatcher:targetoptions",
+            "numba.core.compiler:Flags.no_cfunc_wrapper",
+            "numba.core.compiler:Flags.no_cpython_wrapper",
+        ),
+    ),
+    "dispatch": Feature(
+        "generic functions take longer to compile",
+        (
+            "dispatcher:get_overload",
+            "numba.core.types:Callable.get_call_signatures",
+            "numba.core.types:Callable.get_call_type",
+            "numba.core.types:Callable.get_impl_key",
+        ),
+    ),
+    "borrowing": Feature("hot loops count references to arrays", ("array:meminfo",)),
+    "fingerprints": Feature("each run takes longer to start", ("numba._dispatcher:compute_fingerprint",)),
+}
+
+
+def has(feature: str) -> bool:
+    """Return whether a feature is available. None is while numba compiles nothing."""
+    return feature in _list_available()
+
+
+def use(feature: str) -> bool:
+    """Return whether a feature is available, and warn, once per process, if numba lacks one of its names."""
+    if not has(feature) and not _is_switched_off():
+        _warn_once()
+    return has(feature)
+
+
+def _is_switched_off() -> bool:
+    return bool(getattr(numba.config, "DISABLE_JIT", 0)) or os.environ.get("DQLAB_PUBLIC_NUMBA", "0") not in ("", "0")
+
+
+@functools.cache
+def _list_available() -> frozenset[str]:
+    if _is_switched_off():
+        return frozenset()
+    return frozenset(key for key, feature in FEATURES.items() if all(map(_exists, feature.names)))
+
+
+@functools.cache
+def _exists(name: str) -> bool:
+    owner, path = name.split(":")
+    *parents, attribute = path.split(".")
+    try:
+        # Statically, because reading a library's properties would compile it.
+        inspect.getattr_static(functools.reduce(getattr, parents, _find_owner(owner)), attribute)
+    except (AttributeError, ImportError):
+        return False
+    return True
+
+
+@functools.cache
+def _find_owner(owner: str) -> Any:
+    """Import a module, or build an instance for attributes that only instances have. Nothing is compiled."""
+    match owner:
+        case "dispatcher":
+            return numba.njit(lambda: None)
+        case "library":
+            return _find_owner("dispatcher").targetctx.codegen().create_library("probe")
+        case "array":
+            model = _find_owner("dispatcher").targetctx.data_model_manager.lookup(numba.float64[::1])
+            return type("Array", (), dict.fromkeys(model._fields))
+    return importlib.import_module(owner)
+
+
+@functools.cache
+def _warn_once() -> None:
+    lost = [feature for key, feature in FEATURES.items() if not has(key)]
+    names = sorted({name.split(":")[1] for feature in lost for name in feature.names if not _exists(name)})
+    message = (
+        f"numba {numba.__version__} has no {', '.join(names)}, so dqlab falls back to public features: "
+        f"{'; '.join(feature.cost for feature in lost)}. Results are the same."
+    )
+    warnings.warn_explicit(message, UserWarning, "dqlab", 0)  # no line of the caller's is to blame
