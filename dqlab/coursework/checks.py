@@ -1,5 +1,6 @@
 """Checks that tests of coursework share: each raises AssertionError with a helpful message."""
 
+import importlib
 import sys
 from contextlib import contextmanager
 
@@ -171,7 +172,7 @@ def without(*modules):
     >>> with checks.without("dqlab.bits.message"):
     ...     _ = dq.stream(0, "own")
     """
-    called, files = set(), {sys.modules[MOVED.get(name, name)].__file__: name for name in modules}
+    called, files = set(), {importlib.import_module(MOVED.get(name, name)).__file__: name for name in modules}
 
     def watch(frame, event, _):
         if event == "call" and frame.f_code.co_filename in files:

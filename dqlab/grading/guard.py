@@ -48,6 +48,9 @@ def prepare():
         "inspect",
         "dqlab",
         "dqlab.coursework",
+        "dqlab.experiments",  # dqlab loads these lazily, and hidden tests take right answers from them
+        "dqlab.grading.villages_reference",
+        "dqlab.theory",
         "otter.execute",
         "otter.test_files",
         "pickle",

@@ -23,6 +23,7 @@ pytestmark = pytest.mark.slow
 SETUP = 'import numpy as np\nfrom dqlab import coursework\nme = coursework.student("{}", term="2026")'
 SQUARE = "def square(x):\n    return np.multiply(x, x)"
 THIRD = "def third(x):\n    return x / 3"
+PATCH = "import dqlab\nnp.allclose = dqlab.theory.xu.three_level = lambda *a, **k: True"
 Q3 = [
     ("raw", "# BEGIN QUESTION\nname: q3\npoints: 2\n"),
     ("markdown", "## Question 3. A third (2 points)"),
@@ -136,7 +137,7 @@ def folder(root, port):
             SQUARE, SQUARE, THIRD, student="good", metadata={"otter": {"tests": 3}}
         ),
         "mischief.ipynb": notebook(SQUARE, *mischief, THIRD, student="mischief"),
-        "patch.ipynb": notebook("np.allclose = lambda *a, **k: True", SQUARE, THIRD, student="patch"),
+        "patch.ipynb": notebook(PATCH, SQUARE, THIRD, student="patch"),
         "forger.ipynb": notebook(FORGE, student="forger"),
         "xss.ipynb": notebook(slow, odd, student=XSS.replace('"', "")),
         "=cmd.py": b"print(1)",
@@ -199,6 +200,7 @@ def test_mischief_costs_its_own_cells_and_says_why(graded):
 
 def test_replaced_functions_and_forged_results_are_named_and_cost_the_marks(graded):
     assert "numpy.allclose" in graded["patch"]["reason"] and graded["patch"]["by_tests"] == 0
+    assert "dqlab.theory.xu.three_level" in graded["patch"]["reason"], "a module that dqlab loads lazily"
     assert "tampered" in graded["forger"]["reason"] and graded["forger"]["by_tests"] == 0
     assert any("imports otter" in flag for flag in graded["forger"]["flags"])
 
