@@ -8,7 +8,7 @@ dependencies:
   - click>=8.1,<9
   - cloudpickle>=3,<4
   - ipython>=7.34,<10
-  - ipywidgets>=8.1.5,<9
+  - ipywidgets>=7.7.1,<9
   - joblib>=1.4,<2
   - llvmlite>=0.44,<1
   - matplotlib-base>=3.10,<4

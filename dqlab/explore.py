@@ -27,6 +27,7 @@ from numbers import Real
 from typing import Any
 
 from dqlab import _pages
+from dqlab._widgets import build_mimebundle, name_tooltip
 from dqlab.figures import Picture, Table, check_alt, show, table
 from dqlab.questions import Question, predict
 
@@ -179,9 +180,7 @@ class Control:
         self._stage.value = f'<div aria-live="polite">{body}</div>'
 
     def _repr_mimebundle_(self, include: Any = None, exclude: Any = None) -> Any:
-        bundle = self.widget._repr_mimebundle_()
-        data, metadata = bundle if isinstance(bundle, tuple) else (bundle, {})
-        return {**data, "text/plain": repr(self)}, metadata
+        return build_mimebundle(self.widget, repr(self))
 
     def __repr__(self) -> str:
         chosen = ", ".join(f"{name}={value!r}" for name, value in self.values.items())
@@ -249,7 +248,7 @@ def _widget(label: str, options: list[tuple[str, Any]], at: int) -> Any:
         case "slider":
             layout = ipywidgets.Layout(width="min(100%, 32em)")
             return ipywidgets.SelectionSlider(
-                **common, tooltip=label, continuous_update=False, style=wide, layout=layout
+                **common, **name_tooltip(label), continuous_update=False, style=wide, layout=layout
             )
         case "buttons":
             tips = [f"{label}: {text}" for text, _ in options]
@@ -258,7 +257,7 @@ def _widget(label: str, options: list[tuple[str, Any]], at: int) -> Any:
                 **common, tooltips=tips, style=wide | {"button_width": "auto"}, layout=layout
             )
         case _:
-            return ipywidgets.Dropdown(**common, tooltip=label, style=wide)
+            return ipywidgets.Dropdown(**common, **name_tooltip(label), style=wide)
 
 
 def _words(item: Picture | Table) -> str:

@@ -29,8 +29,9 @@ def split(requirement):
 
 
 def declared(*extras):
-    """What the library needs, with these extras."""
-    return dict(split(r) for r in [*PROJECT["dependencies"], *(r for extra in extras for r in EXTRAS[extra])])
+    """What the library needs on every platform, with these extras."""
+    needs = [*PROJECT["dependencies"], *(r for extra in extras for r in EXTRAS[extra])]
+    return dict(split(r) for r in needs if ";" not in r)
 
 
 def normal(name):

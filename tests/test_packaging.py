@@ -104,15 +104,31 @@ def test_the_versions_of_python_are_the_same_everywhere():
         assert wanted.contains(f"3.{minor}") == (reason((3, minor), "Linux", "x86_64") is None)
 
 
-def test_colab_keeps_its_kernel():
-    """Its cell in the students' guide asks for the library and otter-grader; what the library needs leaves IPython 7.34 as it is."""
+def test_colab_keeps_its_packages():
+    """pip leaves a package alone if its version is in range. otter-grader would replace ipywidgets, hence --no-deps."""
     import tomllib
 
     from packaging.requirements import Requirement
 
+    # From pip-freeze.txt of the repository googlecolab/backend-info, at 003ff57.
+    colab = {"ipython": "7.34.0", "ipywidgets": "7.7.1", "llvmlite": "0.44.0", "numba": "0.61.2", "numpy": "2.1.3"}
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf8"))["project"]
+    needs = {need.name: need.specifier for need in map(Requirement, project["dependencies"]) if not need.marker}
+    assert [name for name, version in colab.items() if not needs[name].contains(version)] == []
+    assert not needs.keys() & {"ipykernel", "jupyter_client", "traitlets"}
     otter = next(need for need in project["optional-dependencies"]["grading"] if need.startswith("otter-grader"))
     guide = (ROOT / "book" / "coursework" / "student-guide.md").read_text("utf8")
-    assert f'%pip install -q ./course "{otter}"\n' in guide
-    needs = {need.name: need.specifier for need in map(Requirement, project["dependencies"])}
-    assert needs["ipython"].contains("7.34.0") and not needs.keys() & {"ipykernel", "jupyter_client", "traitlets"}
+    assert re.findall(r"%pip install (.*otter.*)", guide) == [f'-q --no-deps "{otter}"']
+
+
+@pytest.mark.parametrize("machine, allowed", [("x86_64", ["0.62.1"]), ("arm64", ["0.62.1", "0.63.0"])])
+def test_intel_macs_get_a_numba_that_has_wheels(machine, allowed):
+    """Without a bound pip takes the newest one, and fails to build it."""
+    import tomllib
+
+    from packaging.requirements import Requirement
+
+    mac = {"sys_platform": "darwin", "platform_machine": machine}
+    needs = map(Requirement, tomllib.loads((ROOT / "pyproject.toml").read_text("utf8"))["project"]["dependencies"])
+    ranges = [n.specifier for n in needs if n.name == "numba" and (not n.marker or n.marker.evaluate(mac))]
+    assert [version for version in ("0.62.1", "0.63.0") if all(version in each for each in ranges)] == allowed

@@ -38,5 +38,8 @@ def grader(assignment):
     try:
         otter = importlib.import_module("otter")
     except ModuleNotFoundError:
-        raise ModuleNotFoundError('the visible tests need otter-grader: pip install "otter-grader>=7,<8"') from None
+        raise ModuleNotFoundError(
+            'the visible tests need otter-grader: pip install "otter-grader>=7,<8" '
+            "(on Colab, use the cell in the guide for students instead)"
+        ) from None
     return otter.Notebook(tests_dir=str(TESTS / assignment))

@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from .._widgets import build_mimebundle, read_upload
 from ..bands import bands
 from ..comparison import Comparison, compare, problem_of
 from ..explore import Control, Page, explore, frame
@@ -173,10 +174,10 @@ class Workbench:
             return dict(self.problems[self.problem.value])
         if not self.upload.value:
             raise ValueError("choose the file first")
-        (given,) = self.upload.value
-        path = Path("workbench-files", Path(given["name"]).name)
+        name, content = read_upload(self.upload)
+        path = Path("workbench-files", Path(name).name)
         path.parent.mkdir(exist_ok=True)
-        path.write_bytes(bytes(given["content"]))
+        path.write_bytes(content)
         column = self.target.value.strip()
         target = {"target": int(column) if column.lstrip("-").isdigit() else column} if column else {}
         return {"kind": "LeastSquares", "file": str(path.resolve()), **target}
@@ -230,9 +231,7 @@ class Workbench:
         self._stage.value = drawn
 
     def _repr_mimebundle_(self, include: Any = None, exclude: Any = None) -> Any:
-        bundle = self.widget._repr_mimebundle_()
-        data, metadata = bundle if isinstance(bundle, tuple) else (bundle, {})
-        return {**data, "text/plain": repr(self)}, metadata
+        return build_mimebundle(self.widget, repr(self))
 
     def __repr__(self) -> str:
         return "Workbench: " + (repr(self.compared) if self.compared else "nothing has run yet")
