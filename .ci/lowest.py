@@ -1,9 +1,10 @@
 """Run the library's tests with the oldest packages that pyproject.toml allows.
 
+    python3.11 .ci/lowest.py --smoke               # the library alone: README, messages and widgets, in minutes
     python3.11 .ci/lowest.py                       # all of tests/, without the built pages: an hour on two cores
     python3.11 .ci/lowest.py tests/test_lab.py -x  # pytest's arguments
 
-The environment stays in _build/lowest for the next time. Python 3.11 and 3.12 have wheels of all these versions.
+The environments stay in _build for the next time. Only Python 3.11 and 3.12 have wheels of all these versions.
 """
 
 import re
@@ -14,8 +15,8 @@ import venv
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-HOME = ROOT / "_build" / "lowest"
 EXTRAS = ["book", "cluster", "grading", "jax", "test"]
+SMOKE = ["--noconftest", "-W", "ignore::DeprecationWarning", "tests/test_smoke.py"]
 
 
 def lowest(project):
@@ -25,19 +26,32 @@ def lowest(project):
     return sorted({f"{bound[1]}=={bound[2]}" for bound in bounds})
 
 
-def main(arguments):
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf8"))["project"]
-    if not (HOME / "bin" / "python").exists():
-        venv.create(HOME, with_pip=True)
-    constraints = HOME / "constraints.txt"
-    constraints.write_text("\n".join(lowest(project)) + "\n", encoding="utf8")
-    python = str(HOME / "bin" / "python")
-    install = [python, "-m", "pip", "install", "--quiet", "--constraint", str(constraints)]
-    subprocess.run([*install, "--editable", f"{ROOT}[{','.join(EXTRAS)}]"], check=True)
-    tests = arguments or ["tests", "--ignore=tests/browser", "--ignore=tests/book"]
-    return subprocess.run(
-        [python, "-m", "pytest", "-q", "-n", "auto", "--dist", "loadfile", *tests], cwd=ROOT
-    ).returncode
+def install(name: str, pins: list[str], *wanted: str) -> str:
+    """Install into the environment _build/`name`, and return its Python."""
+    home = ROOT / "_build" / name
+    python = home / "bin" / "python"
+    if not python.exists():
+        venv.create(home, with_pip=True)
+    constraints = home / "constraints.txt"
+    constraints.write_text("\n".join(pins) + "\n", encoding="utf8")
+    pip = [str(python), "-m", "pip", "install", "--quiet", "--disable-pip-version-check"]
+    subprocess.run([*pip, "--constraint", str(constraints), *wanted], check=True)
+    return str(python)
+
+
+def main(arguments: list[str]) -> int:
+    smoke = arguments == ["--smoke"]
+    if sys.version_info >= (3, 13):
+        print("Not run: the lowest versions need Python 3.11 or 3.12. Try python3.11 .ci/lowest.py", *arguments)
+        return 0 if smoke else 1  # .ci/run goes on with the other tests
+    pins = lowest(tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf8"))["project"])
+    if smoke:
+        python, tests = install("lowest-library", pins, "--editable", str(ROOT), "pytest", "pytest-xdist"), SMOKE
+    else:
+        pins = [pin for pin in pins if not pin.startswith("ipywidgets")]  # otter-grader needs version 8
+        python = install("lowest", pins, "--editable", f"{ROOT}[{','.join(EXTRAS)}]")
+        tests = ["--dist", "loadfile", *(arguments or ["tests", "--ignore=tests/browser", "--ignore=tests/book"])]
+    return subprocess.run([python, "-m", "pytest", "-q", "-n", "auto", *tests], cwd=ROOT).returncode
 
 
 if __name__ == "__main__":
