@@ -6,9 +6,11 @@ from xdist.scheduler import LoadFileScheduling
 
 # Files that take a minute or more, the longest first: the last one to begin decides how long the other cores wait at the end.
 LONG = [
+    "tests/test_commands.py",
     "tests/coursework/test_graders.py",
     "tests/test_experiments_reisizadeh_figure5.py",
     "tests/test_generic.py",
+    "tests/test_numba_features.py",
     "tests/browser/test_edition.py",
     "tests/coursework/test_grading_trust.py",
     "tests/test_contract_quantizers.py",

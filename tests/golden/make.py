@@ -1,4 +1,4 @@
-"""Write the golden messages: `python -m tests.golden.make`. Only ever for a new scheme, or for a breaking release."""
+"""Add the golden messages of new schemes: `python -m tests.golden.make`. Stored messages are never rewritten."""
 
 import hashlib
 import json
@@ -155,14 +155,20 @@ def lines(kept):
     return "{\n" + ",\n".join(f"{json.dumps(name)}: {json.dumps(entry)}" for name, entry in kept.items()) + "\n}\n"
 
 
+def add_new(name, entries):
+    """Append to a file the entries that it lacks."""
+    stored = json.loads((FOLDER / name).read_text())
+    (FOLDER / name).write_text(lines(stored | {key: entries[key] for key in entries if key not in stored}))
+
+
 if __name__ == "__main__":
     scale = 0.75
     kept = {name: record(q, example(name, q, scale), scale) for name, q in schemes().items()}
-    (FOLDER / "messages.json").write_text(lines(kept))
+    add_new("messages.json", kept)
     packed = {}
     for name, (function, values, argument) in codes().items():
         message = getattr(bits, function)(np.array(values), argument)
         packed[name] = {"function": function, "codes": values, "argument": argument, "nbits": message.nbits}
         packed[name]["message"] = message.to_bytes().hex()
-    (FOLDER / "codes.json").write_text(lines(packed))
-    (FOLDER / "masked.json").write_text(lines({name: record_masked(name, *of) for name, of in masked().items()}))
+    add_new("codes.json", packed)
+    add_new("masked.json", {name: record_masked(name, *of) for name, of in masked().items()})
