@@ -89,7 +89,7 @@ def test_the_workbench_is_displayed_and_takes_an_upload(tmp_path, monkeypatch):
     data, _ = DisplayFormatter().format(bench)
     assert data[VIEW]["model_id"] == bench.widget.model_id
     about = {"name": "own.csv", "type": "text/csv", "size": len(content)}
-    if ipywidgets.version_info[0] == 7:
+    if ipywidgets.__version__.startswith("7."):
         bench.upload.set_state({"metadata": [about], "data": [memoryview(content)], "_counter": 1})
     else:
         bench.upload.set_state({"value": [about | {"content": memoryview(content), "last_modified": 0}]})
