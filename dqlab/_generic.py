@@ -75,7 +75,12 @@ def build_dispatcher(function, signatures=None, **options):
         from ._jit.numbering import NumberingCompiler
 
         options["pipeline_class"] = NumberingCompiler
-    return wrappers.redirect_calls(numba.jit(signatures, **options)(function), _call_source)
+    return for_python(numba.jit(signatures, **options)(function))
+
+
+def for_python(compiled):
+    """Let Python run the source of a compiled function that it could not call: one made with `inner`, here or in another process."""
+    return wrappers.redirect_calls(compiled, _call_source)
 
 
 def _call_source(function, *args, **kwargs):

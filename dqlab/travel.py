@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 import cloudpickle
 import numpy as np
 
-from ._generic import Verb, build_dispatcher
+from ._generic import Verb, build_dispatcher, for_python  # noqa: F401  (for_python was released here)
 from ._jit.pickling import read_definition
 from .fingerprint import fingerprint, registered_verbs
 from .running import Loaded, OtherSources, loaded, others

@@ -16,7 +16,7 @@ def build_options(from_python: bool, from_c: bool) -> dict[str, bool]:
 
 def redirect_calls(compiled: Any, call: Callable[..., Any]) -> Any:
     """Send calls from Python to ``call(source, ...)`` if `compiled` has no wrapper for them; return `compiled`."""
-    if features.has("wrappers") and compiled.targetoptions.get("no_cpython_wrapper"):
+    if features.has("wrappers") and getattr(compiled, "targetoptions", {}).get("no_cpython_wrapper"):
         compiled.add_overload = functools.partial(_add_overload, compiled)
         compiled._compile_for_args = lambda *args, **kwargs: functools.partial(call, compiled.py_func)
     return compiled
