@@ -7,6 +7,7 @@ import contextlib
 import functools
 import itertools
 import os
+import uuid
 import warnings
 from pathlib import Path
 
@@ -50,7 +51,7 @@ def read(name: str) -> bytes:
 def write(name: str, data: bytes) -> None:
     """Keep a kernel. Another process sees the whole file or none."""
     path = folder() / name
-    temporary = path.with_name(f".{os.getpid()}-{name}")
+    temporary = path.with_name(f".{uuid.uuid4().hex}-{name}")  # containers that share a folder share pids, too
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
         try:

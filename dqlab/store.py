@@ -7,15 +7,20 @@ Every file is written completely or not at all, so a folder left behind by a kil
 The first release wrote the same files (format 1), without "format", "parameters" and "reached" in the manifest.
 """
 
+import contextlib
 import hashlib
 import json
 import os
-import tempfile
+import time
+import uuid
 from pathlib import Path
 
 from .changes import changes
 
 FORMAT = 2
+_TEMPORARY = ".*.tmp"
+_ABANDONED_AFTER = 24 * 3600  # seconds; far more than a write takes or the clocks of two machines differ
+_RETRY_PAUSES = (0.01, 0.03, 0.1, 0.3, 0.6, 1.0)  # seconds
 _AFTER_DAMAGE = (
     "Delete that file; the sweep then runs its cell again",
     "The cells beside it are whole: give it a manifest.json again, from a copy or from a new sweep in another folder",
@@ -23,18 +28,56 @@ _AFTER_DAMAGE = (
 
 
 def write_atomically(path, data):
-    """Write bytes to a temporary file and rename it to `path`: a reader sees all of them or none."""
-    handle, temporary = tempfile.mkstemp(dir=path.parent, prefix=".", suffix=".tmp")
+    """Write bytes to a temporary file and rename it to `path`: a reader sees all of them or none.
+
+    The file's permissions follow the umask, and are no wider than those of a file that it replaces.
+    """
+    temporary = path.parent / f".{uuid.uuid4().hex}.tmp"
+    mode = _choose_mode(path)
     try:
-        with os.fdopen(handle, "wb") as file:
+        # The system applies the umask when it creates the file, so chmod, which some mounts refuse, is not needed.
+        with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
             file.write(data)
             file.flush()
             os.fsync(file.fileno())
-        os.chmod(temporary, 0o644)
-        os.replace(temporary, path)
+        _replace(temporary, path)
     except BaseException:
-        Path(temporary).unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
         raise
+
+
+def _choose_mode(path: Path) -> int:
+    try:
+        return path.stat().st_mode & 0o666 | 0o600
+    except OSError:
+        return 0o666
+
+
+def _replace(temporary: Path, path: Path) -> None:
+    """Rename with retries: Windows and SMB mounts refuse while a reader or a virus scanner has either file open."""
+    for pause in _RETRY_PAUSES:
+        with contextlib.suppress(PermissionError):
+            return os.replace(temporary, path)
+        time.sleep(pause)
+    try:
+        os.replace(temporary, path)
+    except PermissionError as error:
+        raise PermissionError(
+            error.errno,
+            f"cannot replace {path} ({error.strerror}). If another program, such as Excel, has it open, close it there "
+            "and try again; otherwise check the file's permissions",
+        ) from error
+
+
+def _remove_abandoned(folder: Path) -> None:
+    """Remove the temporary files of killed sweeps.
+
+    Only their age identifies them: the lock does not exclude other machines on NFS, and Windows has none.
+    """
+    for path in folder.glob(_TEMPORARY):
+        with contextlib.suppress(OSError):  # renamed or removed meanwhile, or another user's
+            if time.time() - path.stat().st_mtime > _ABANDONED_AFTER:
+                path.unlink()
 
 
 def canonical(value):
@@ -138,12 +181,12 @@ class Store:
         return handle
 
     def _open(self):
-        for leftover in (*self._folder.glob(".*.tmp"), *self._cells.glob(".*.tmp")):
-            leftover.unlink()
         path = self._folder / "manifest.json"
+        # Listed before the manifest is looked for, because a sweep on another machine may be creating the store.
+        occupied = any(not entry.match(_TEMPORARY) for entry in self._folder.iterdir())
         if path.exists():
             self._go_on_from(_read_json(path))
-        elif any(self._folder.iterdir()):
+        elif occupied:
             raise ValueError(
                 f"store: {self._folder} is not empty and is no sweep's store. Pass a new or an empty folder"
             )
@@ -151,6 +194,8 @@ class Store:
         if not path.exists() or path.read_bytes() != text.encode():
             write_atomically(path, text.encode())
         self._cells.mkdir(exist_ok=True)
+        _remove_abandoned(self._folder)
+        _remove_abandoned(self._cells)
 
     def _go_on_from(self, old):
         """Check that the existing cells belong to this sweep, and take over the record of the code that computed them."""
