@@ -76,8 +76,9 @@ pdf: book ## the book as one file, _build/dqlab.pdf, and the cheat sheet on two 
 zip: book ## the book as _build/dqlab.zip, which opens without a network
 	@$(BIN)/python book/take_along.py zip
 
-lab: $(LAB) ## open the chapters in JupyterLab
-	@if test -d _build/html/_sources/book; then echo "Keep what you change under another name: make book writes these notebooks anew."; $(BIN)/jupyter lab --ServerApp.root_dir=_build/html --LabApp.default_url=/lab/tree/_sources/book; else echo "The book is not built yet: these are the chapters' sources, without results. For the chapters as the book has them, run make book first."; $(BIN)/jupyter lab book; fi
+lab: $(LAB) ## open your own copies of the chapters and assignments, in notebooks/, in JupyterLab
+	@$(BIN)/python book/workspace.py
+	@$(BIN)/jupyter lab notebooks
 
 bench: $(TEST) ## measure the speed that the benchmarks promise
 	@for file in benchmarks/bench_*.py; do echo "== $$file"; $(BIN)/python $$file || exit 1; done
@@ -93,7 +94,8 @@ leaderboard: $(GRADE) ## score the challenge: SUBMISSIONS=dir OUT=dir [SECRET_FI
 	@test -n "$(SUBMISSIONS)" -a -n "$(OUT)" || { echo "Say whom to score and where to: make leaderboard SUBMISSIONS=dir OUT=dir [SECRET_FILE=file]"; exit 2; }
 	@$(BIN)/python -m dqlab.grading.leaderboard --submissions "$(SUBMISSIONS)" --out "$(OUT)" $(if $(SECRET_FILE),--secret-file "$(SECRET_FILE)") $(if $(JOBS),--jobs $(JOBS))
 
-clean: ## remove what was built (not the virtual environment)
+clean: ## remove what was built (not the virtual environment, and not your work in notebooks/)
+	@test ! -d _build/html || $(if $(wildcard $(BIN)/python),$(BIN)/python,$(PYTHON)) book/_ext/rescue.py
 	rm -rf _build .pytest_cache .ruff_cache .mypy_cache .hypothesis
-	find . -name __pycache__ -not -path './$(VENV)/*' -prune -exec rm -rf {} +
+	find . -path ./notebooks -prune -o -name __pycache__ -not -path './$(VENV)/*' -prune -exec rm -rf {} +
 	@test ! -x $(BIN)/python || { echo "Left in place, for other clones and your own programs:"; $(BIN)/python -W ignore -m dqlab._kernels; }

@@ -15,6 +15,7 @@ exclude_patterns:
   - benchmarks
   - book/coursework/masters
   - dqlab
+  - notebooks
   - tests
   - "*.egg-info"
   - README.md

@@ -19,6 +19,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT), str(ROOT / "book" / "_ext")]
+
+import rescue  # noqa: E402
+
 OUT = ROOT / "_build"
 PAGE = OUT / "html" / "index.html"
 STAMP = OUT / "book.digest"
@@ -157,6 +160,8 @@ def build_all(fresh: bool) -> None:
             write_draft()
         sys.exit(f"The book is not finished: {', '.join(failed)} failed, as said above. What succeeded is kept.")
     shutil.rmtree(OUT / ".draft", ignore_errors=True)
+    if not first:  # no draft was written, so a file that changed while the chapters ran was saved by the user
+        rescue.rescue_work(ROOT)
     if not write(OUT, fresh=fresh):
         shutil.rmtree(READ)  # or the next build would not read those pages again, and not repeat their warnings
         sys.exit("The book was not built: the warnings above are errors.")
@@ -174,8 +179,10 @@ def main() -> None:
     elif options.chapters:
         build_some(chosen(options.chapters))
     else:
+        rescue.rescue_work(ROOT)
         if options.all or not PAGE.exists() or not STAMP.exists() or STAMP.read_text() != digest():
-            build_all(options.all)
+            with rescue.record_afterwards(ROOT):
+                build_all(options.all)
         else:
             print("The book is up to date.")
         print(f"Open {PAGE.relative_to(ROOT)} in a browser (or run: make serve)")

@@ -221,6 +221,28 @@ def test_opening_jupyterlab(command, checkout, tmp_path, monkeypatch):
         monkeypatch.setitem(checkout.environment, "PATH", str(checkout / ".venv" / "bin"))
     url = f"http://127.0.0.1:{port}/api/contents/coursework?token={tmp_path}"
     assert "warm-up.ipynb" in checkout.fetch_from_server(command, url)
+    opened = checkout / ("notebooks" if command == "make lab" else "book")
+    assert [json.loads(file.read_text())["root_dir"] for file in tmp_path.glob("jpserver-*.json")] == [str(opened)]
+    monkeypatch.undo()
+    assert checkout.run("git status --porcelain") == ""
+
+
+@runs("make clean")
+@pytest.mark.parametrize("has_environment", [True, False])
+def test_cleaning_keeps_the_users_work(command, has_environment, tmp_path):
+    checkout = Checkout(tmp_path)
+    if has_environment:
+        checkout.link_environment()
+    mine = ["notebooks/a.ipynb", "notebooks/__pycache__/b", "_build/html/_sources/book/coursework/ada.ipynb"]
+    for name in mine:
+        (checkout / name).parent.mkdir(parents=True, exist_ok=True)
+        (checkout / name).write_text(name)
+    (checkout / "notebooks/coursework").write_text("a file in the way")
+    assert "cannot be saved" in checkout.run(command, status=2)
+    (checkout / "notebooks/coursework").unlink()
+    assert "notebooks/coursework/ada.ipynb" in checkout.run(command)
+    assert not (checkout / "_build").exists()
+    assert [(checkout / name).read_text() for name in [*mine[:2], "notebooks/coursework/ada.ipynb"]] == mine
 
 
 # --- teaching --------------------------------------------------------------------------------------------------------

@@ -1,4 +1,4 @@
-"""Chapters in a real JupyterLab, as `make lab` opens them: readable before anything is run, and when all cells have run."""
+"""Chapters in a real JupyterLab, as `make lab` copies them: readable before anything is run, and when all cells have run."""
 
 import json
 import os
