@@ -90,7 +90,7 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
     TypeError, ValueError
         If an argument is not as described, or the store was filled by different code or with different arguments.
     ImportError
-        If ``backend="dask"`` and the extra ``dqlab[cluster]`` is not installed.
+        If ``backend="dask"`` and ``dask[distributed]`` is not installed.
 
     Examples
     --------
@@ -212,7 +212,7 @@ def _parallel(backend, jobs):
         try:
             from distributed import get_client
         except ImportError:
-            raise ImportError("backend: 'dask' needs the extra cluster: pip install 'dqlab[cluster]'") from None
+            raise ImportError("backend: 'dask' needs Dask: pip install \"dask[distributed]\"") from None
         try:
             get_client()
         except ValueError:

@@ -221,5 +221,5 @@ def test_values_and_gradients_by_jax_are_ours():
 
 def test_without_jax_the_error_names_the_extra(monkeypatch):
     monkeypatch.setitem(sys.modules, "jax", None)
-    with pytest.raises(ImportError, match=r"needs JAX, an optional extra; install dqlab\[jax\]"):
+    with pytest.raises(ImportError, match=r"needs JAX, an optional extra: pip install jax"):
         network().on_jax()

@@ -292,7 +292,7 @@ def test_dask_without_a_client_says_what_to_do():
 
 def test_dask_without_the_extra_says_what_to_install(monkeypatch):
     monkeypatch.setitem(sys.modules, "distributed", None)
-    with pytest.raises(ImportError, match=r"pip install 'dqlab\[cluster\]'"):
+    with pytest.raises(ImportError, match=r'pip install "dask\[distributed\]"'):
         quiet(measure, {"n": [3]}, trials=1, seed=1, backend="dask")
 
 

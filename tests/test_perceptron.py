@@ -253,5 +253,5 @@ def test_gradients_by_jax_are_ours(by_batch):
 
 def test_without_jax_the_error_names_the_extra(monkeypatch):
     monkeypatch.setitem(sys.modules, "jax", None)
-    with pytest.raises(ImportError, match=r"on_jax: needs JAX, an optional extra; install dqlab\[jax\]"):
+    with pytest.raises(ImportError, match=r"on_jax: needs JAX, an optional extra: pip install jax"):
         network((3, 2)).on_jax()

@@ -30,7 +30,7 @@ def book(folder: Path) -> None:
         raise click.UsageError(f"{folder} cannot be written: {error.strerror}") from error
     click.echo(f"{folder}: {len(found)} chapters. Open them with: jupyter lab {folder}")
     if find_spec("myst_nb") is None:
-        click.echo("They need the extra book: pip install 'dqlab[book]'")
+        click.echo("They need myst-nb and JupyterLab: pip install myst-nb jupyterlab jupyterlab-myst")
 
 
 def chapters() -> dict[str, Path]:

@@ -118,7 +118,7 @@ def connected(address: str | None) -> Iterator[str | None]:
     try:
         from distributed import Client
     except ImportError:
-        raise Refused("--cluster needs the extra cluster: pip install 'dqlab[cluster]'") from None
+        raise Refused('--cluster needs Dask: pip install "dask[distributed]"') from None
     for name in list(logging.root.manager.loggerDict):  # errors are shown as one line, not as distributed's tracebacks
         if name.startswith(("distributed", "tornado")):
             logging.getLogger(name).setLevel(logging.CRITICAL)

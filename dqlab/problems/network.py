@@ -31,7 +31,7 @@ class Network(Problem):
         return self.labels.shape[1]
 
     def on_jax(self):
-        """The same problem with gradients by JAX, an optional extra: ``pip install dqlab[jax]``."""
+        """The same problem with gradients by JAX, an optional extra: ``pip install jax``."""
         from .on_jax import twin
 
         return twin(self)

@@ -90,7 +90,7 @@ def jax():
     try:
         import jax as module
     except ImportError as error:
-        raise ImportError("on_jax: needs JAX, an optional extra; install dqlab[jax]") from error
+        raise ImportError("on_jax: needs JAX, an optional extra: pip install jax") from error
     return module
 
 

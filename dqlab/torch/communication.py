@@ -86,7 +86,7 @@ def needed() -> Any:
     try:
         import torch.distributed
     except ImportError as error:
-        raise ImportError('PyTorch is not installed: python -m pip install "dqlab[torch]"') from error
+        raise ImportError("PyTorch is not installed: python -m pip install torch") from error
     return torch
 
 
