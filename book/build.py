@@ -45,6 +45,7 @@ def digest() -> str:
     """A digest of all that the pages depend on."""
     total = hashlib.blake2b(digest_size=16)
     total.update(f"{sys.version_info[:2]} {os.environ.get('DQLAB_DATA') is not None}".encode())
+    total.update(os.environ.get("DQLAB_PAGES_BRANCH", "").encode())  # the launch buttons depend on it
     for file in sources():
         total.update(str(file.relative_to(ROOT)).encode() + b"\0" + file.read_bytes() + b"\0")
     return total.hexdigest()
@@ -96,13 +97,14 @@ def write(out: Path, toc: Path = ROOT / "_toc.yml", draft: bool = False, fresh: 
 
 def execute(paths: list[Path], after_each: Callable[[], None] = lambda: None) -> list[str]:
     """Execute those chapters whose outputs are not there yet, and name the ones that failed."""
+    import joblib
     import kept
     import running
 
     missing = [path for path in paths if not kept.find(path)]
     if not missing:
         return []
-    print(f"Chapters to execute: {len(missing)} of {len(paths)}, on {os.cpu_count()} cores.", flush=True)
+    print(f"Chapters to execute: {len(missing)} of {len(paths)}, on {joblib.cpu_count()} cores.", flush=True)
     return [kept.name(ran.path) for ran in running.side_by_side(missing, after_each) if ran.problem]
 
 

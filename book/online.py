@@ -79,6 +79,15 @@ def address(given: str | None, repository: str) -> str:
     return f"{known.rstrip('/')}/" if known else LOCAL
 
 
+def pin_repository(repository: str, branch: str | None) -> str:
+    """Return the address from which pip installs the library that the pages were built with."""
+    # Another repository's workflow may build the site, and its commit need not exist in this one.
+    builder = f"https://github.com/{os.environ.get('GITHUB_REPOSITORY')}"
+    commit = os.environ.get("GITHUB_SHA") if builder.lower() == repository.lower().removesuffix(".git") else None
+    revision = commit or branch
+    return f"{repository}@{revision}" if revision else repository
+
+
 def pages(site: Path) -> list[str]:
     """The pages that a reader may look for."""
     found = [path.relative_to(site).as_posix() for path in site.rglob("*.html")]
@@ -135,7 +144,7 @@ def make(url: str | None = None) -> str:
     (SITE / "404.html").write_text(LOST, encoding="utf-8")
     (SITE / "sitemap.xml").write_text(sitemap(names, base), encoding="utf-8")
     if repository:
-        install_first(SITE, repository, base)
+        install_first(SITE, pin_repository(repository, settings().get("branch")), base)
     return base
 
 

@@ -18,6 +18,8 @@ jobs:
   publish:
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    env:
+      DQLAB_PAGES_BRANCH: gh-pages # the launch buttons open the notebooks there
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-python@v5
@@ -31,10 +33,19 @@ jobs:
           key: book-${{ github.sha }}
           restore-keys: book-
       - run: make site
-      - name: Push the folder as the branch's only commit
+      # Never rewrite the branch: the JupyterHub button (nbgitpuller) merges it into every reader's copy.
+      - name: Commit the site on top of the branch
         working-directory: _build/site
+        env:
+          REMOTE: https://x-access-token:${{ github.token }}@github.com/${{ github.repository }}
         run: |
-          git init --quiet --initial-branch=gh-pages
+          git init --quiet --initial-branch="$DQLAB_PAGES_BRANCH"
+          published=$(git ls-remote "$REMOTE" "refs/heads/$DQLAB_PAGES_BRANCH")
+          if [ -n "$published" ]; then
+            git fetch --quiet --depth=1 "$REMOTE" "refs/heads/$DQLAB_PAGES_BRANCH"
+            git update-ref HEAD FETCH_HEAD
+          fi
           git add --all
-          git -c user.name=github-actions -c user.email=github-actions@users.noreply.github.com commit --quiet -m "Publish $GITHUB_SHA"
-          git push --quiet --force "https://x-access-token:${{ github.token }}@github.com/$GITHUB_REPOSITORY" gh-pages
+          git -c user.name=github-actions -c user.email=github-actions@users.noreply.github.com \
+            commit --quiet --allow-empty -m "Publish $GITHUB_SHA"
+          git push --quiet "$REMOTE" "HEAD:refs/heads/$DQLAB_PAGES_BRANCH"

@@ -15,6 +15,7 @@ import sys
 from importlib.metadata import PackageNotFoundError, requires, version
 from pathlib import Path
 
+import joblib
 import nbformat
 from nbformat import NotebookNode
 
@@ -90,7 +91,7 @@ def load(path: Path, file: Path) -> NotebookNode:
 
 def save(path: Path, executed: NotebookNode) -> None:
     """Keep an executed chapter with the kind of machine that it ran on, and of its older states the last few."""
-    executed.metadata["machine"] = f"{platform.system()} on {platform.machine()}, {os.cpu_count()} cores"
+    executed.metadata["machine"] = f"{platform.system()} on {platform.machine()}, {joblib.cpu_count()} cores"
     file = folder(path) / f"{key(executed)}.ipynb"
     file.parent.mkdir(parents=True, exist_ok=True)
     part = file.with_suffix(".part")

@@ -1,20 +1,23 @@
 """Buttons that open a page's notebook on Binder, Colab or a JupyterHub, and one to suggest an edit: all from the line ``repository:`` in `_config.yml`.
 
-The notebooks that they open are the readers' editions, which `make site` puts into the folder that GitHub Pages serves.
+If the site is pushed to a branch, which ``DQLAB_PAGES_BRANCH`` names, they open the readers' editions there.
+Otherwise they open the sources in the configured branch.
 """
 
 from __future__ import annotations
 
+import os
 import re
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote, urlencode
 
+import yaml
 from docutils import nodes
 from sphinx.application import Sphinx
 from sphinx.config import Config
 
-PUBLISHED = "gh-pages"  # the branch that .github/workflows/book.yml writes
+CONFIG = Path(__file__).resolve().parents[2] / "_config.yml"
 OF_JUPYTER_BOOK = "https://github.com/executablebooks/jupyter-book"  # what it takes where a configuration names none
 GITHUB = re.compile(r"https://github\.com/([\w.-]+)/([\w.-]+?)(?:\.git)?/?")
 
@@ -33,39 +36,43 @@ def switch_on(app: Sphinx, config: Config) -> None:
     options["use_edit_page_button"] = bool(options.get("repository_url"))
 
 
-def places(owner: str, name: str, page: str) -> list[dict[str, str]]:
+def read_source_branch() -> str | None:
+    """Return the branch in `_config.yml`. The theme's options would say "master" where none is configured."""
+    branch = (yaml.safe_load(CONFIG.read_text(encoding="utf-8")).get("repository") or {}).get("branch")
+    return str(branch) if branch else None
+
+
+def places(owner: str, name: str, page: str, pages_branch: str = "") -> list[dict[str, str]]:
     """The buttons for the notebook of a page."""
-    notebook = quote(f"_sources/{page}.ipynb")
-    pull = urlencode(
-        {
-            "repo": f"https://github.com/{owner}/{name}",
-            "branch": PUBLISHED,
-            "urlpath": f"lab/tree/{name}/{notebook}",
-        }
-    )
-    return [
-        {
-            "type": "link",
-            "text": "Binder",
-            "tooltip": "Run on Binder: nothing to install, and nothing is kept",
-            "icon": "_static/images/logo_binder.svg",
-            "url": f"https://mybinder.org/v2/gh/{owner}/{name}/{PUBLISHED}?urlpath=lab/tree/{notebook}",
-        },
-        {
-            "type": "link",
-            "text": "Colab",
-            "tooltip": "Run on Colab: needs a Google account",
-            "icon": "_static/images/logo_colab.png",
-            "url": f"https://colab.research.google.com/github/{owner}/{name}/blob/{PUBLISHED}/{notebook}",
-        },
-        {
-            "type": "javascript",
-            "text": "JupyterHub",
-            "tooltip": "Run on the JupyterHub of your school",
-            "icon": "_static/images/logo_jupyterhub.svg",
-            "javascript": f"dqHub('hub/user-redirect/git-pull?{pull}')",
-        },
-    ]
+    branch = pages_branch or read_source_branch()
+    ref = quote(branch or "HEAD", safe="")
+    notebook = quote(f"_sources/{page}.ipynb" if pages_branch else f"{page}.ipynb")
+    pull = {"repo": f"https://github.com/{owner}/{name}", "urlpath": f"lab/tree/{name}/{notebook}"}
+    if branch:
+        pull["branch"] = branch
+    binder = {
+        "type": "link",
+        "text": "Binder",
+        "tooltip": "Run on Binder: nothing to install, and nothing is kept",
+        "icon": "_static/images/logo_binder.svg",
+        "url": f"https://mybinder.org/v2/gh/{owner}/{name}/{ref}?urlpath=lab/tree/{notebook}",
+    }
+    colab = {
+        "type": "link",
+        "text": "Colab",
+        "tooltip": "Run on Colab: needs a Google account",
+        "icon": "_static/images/logo_colab.png",
+        "url": f"https://colab.research.google.com/github/{owner}/{name}/blob/{ref}/{notebook}",
+    }
+    hub = {
+        "type": "javascript",
+        "text": "JupyterHub",
+        "tooltip": "Run on the JupyterHub of your school",
+        "icon": "_static/images/logo_jupyterhub.svg",
+        "javascript": f"dqHub('hub/user-redirect/git-pull?{urlencode(pull)}')",
+    }
+    # Colab needs the cell that installs dqlab, which only published notebooks have.
+    return [binder, colab, hub] if pages_branch else [binder, hub]
 
 
 def add_buttons(
@@ -75,9 +82,11 @@ def add_buttons(
     found = repository(app.config.html_theme_options)
     if found and doctree and Path(app.env.doc2path(pagename)).suffix == ".ipynb":
         group = {"type": "group", "tooltip": "Run this notebook", "icon": "fas fa-rocket", "label": "launch-buttons"}
-        context["header_buttons"].insert(0, {**group, "buttons": places(*found, pagename)})
+        buttons = places(*found, pagename, app.config.dqbook_pages_branch)
+        context["header_buttons"].insert(0, {**group, "buttons": buttons})
 
 
 def setup(app: Sphinx) -> None:
+    app.add_config_value("dqbook_pages_branch", os.environ.get("DQLAB_PAGES_BRANCH", ""), "html")
     app.connect("config-inited", switch_on)
     app.connect("html-page-context", add_buttons, priority=700)  # after the theme's own

@@ -12,6 +12,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
+import joblib
 import kept
 import psutil
 from jupyter_client.manager import AsyncKernelManager
@@ -101,7 +102,7 @@ def side_by_side(paths: Sequence[Path], after_each: Callable[[], None] = lambda:
     """Execute chapters on all cores and say, as each ends, how many are left. One that fails does not stop the others."""
     done: list[Ran] = []
     start = time.monotonic()
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
+    with ThreadPoolExecutor(joblib.cpu_count()) as pool:  # unlike os.cpu_count, it respects a container's quota
         try:
             for future in as_completed([pool.submit(execute, path) for path in apart(paths)]):
                 done.append(future.result())

@@ -125,6 +125,21 @@ def test_chapters_run_side_by_side_and_one_that_fails_is_explained(house, capfd)
     assert "make book ONLY=book/part/two.ipynb" in said
 
 
+def test_chapters_run_on_no_more_cores_than_the_quota_allows(monkeypatch):
+    sizes, pool = [], running.ThreadPoolExecutor
+    monkeypatch.setattr(os, "cpu_count", lambda: 64)
+    monkeypatch.setenv("LOKY_MAX_CPU_COUNT", "1")  # joblib applies it like a container's quota
+    monkeypatch.setattr(running, "ThreadPoolExecutor", lambda size: sizes.append(size) or pool(size))
+    running.side_by_side([])
+    assert sizes == [1]
+
+
+def test_pages_are_written_again_for_another_branch(house, build, monkeypatch):
+    first = build.digest()
+    monkeypatch.setenv("DQLAB_PAGES_BRANCH", "another")
+    assert build.digest() != first
+
+
 def test_stamp_of_the_book_follows_its_sources_and_not_what_tools_leave(house, build):
     first = build.digest()
     for left in (

@@ -56,7 +56,8 @@ def built(tmp_path):
 
 @pytest.fixture
 def online(built, monkeypatch):
-    monkeypatch.delenv("READTHEDOCS_CANONICAL_URL", raising=False)
+    for name in ("READTHEDOCS_CANONICAL_URL", "GITHUB_REPOSITORY"):
+        monkeypatch.delenv(name, raising=False)
     module = script("online")
     monkeypatch.setattr(module, "BUILT", built)
     monkeypatch.setattr(module, "SITE", built.parent / "site")
@@ -86,11 +87,31 @@ def test_published_notebooks_install_what_they_need(online, monkeypatch):
     assert needs[-1]["pip"][-1] == f"dqlab @ git+{REPOSITORY}"
 
 
+@pytest.mark.parametrize("builder, revision", [("", "course"), ("You/dqlab", "abc123"), ("you/private", "course")])
+def test_published_notebooks_install_the_version_of_the_pages(online, monkeypatch, builder, revision):
+    monkeypatch.setattr(online, "settings", lambda: {"url": REPOSITORY, "branch": "course"})
+    monkeypatch.setenv("GITHUB_REPOSITORY", builder)
+    monkeypatch.setenv("GITHUB_SHA", "abc123")
+    online.make()
+    for name in ("_sources/book/part/one.ipynb", ".binder/environment.yml"):
+        assert f"dqlab @ git+{REPOSITORY}@{revision}" in (online.SITE / name).read_text()
+
+
+@pytest.mark.parametrize("line, ref", [("repository: {branch: term/2027}", "term%2F2027"), ("title: x", "HEAD")])
+def test_buttons_open_the_sources_where_no_branch_holds_the_site(tmp_path, monkeypatch, line, ref):
+    monkeypatch.setattr(launch, "CONFIG", tmp_path / "_config.yml")
+    launch.CONFIG.write_text(line)
+    binder, hub = launch.places("you", "dqlab", "book/part/one")
+    assert binder["url"].endswith(f"/you/dqlab/{ref}?urlpath=lab/tree/book/part/one.ipynb")
+    assert "lab/tree/dqlab/book/part/one.ipynb" in unslashed(hub["javascript"])
+    assert re.findall(r"branch=([^&']*)", hub["javascript"]) == ([] if ref == "HEAD" else [ref])
+
+
 @pytest.mark.parametrize("address", [None, REPOSITORY, f"{REPOSITORY}.git"])
 def test_one_line_switches_all_buttons_on(address):
     options = {"repository_url": address or launch.OF_JUPYTER_BOOK}
     app = SimpleNamespace(
-        config=SimpleNamespace(html_theme_options=options),
+        config=SimpleNamespace(html_theme_options=options, dqbook_pages_branch="gh-pages"),
         env=SimpleNamespace(doc2path=lambda name: f"{name}.ipynb"),
     )
     context = {"header_buttons": []}
@@ -101,7 +122,7 @@ def test_one_line_switches_all_buttons_on(address):
         assert context["header_buttons"] == []
         return
     buttons = {button["text"]: str(button) for button in context["header_buttons"][0]["buttons"]}
-    assert set(buttons) == {"Binder", "Colab", "JupyterHub"}
+    assert set(buttons) == {"Binder", "Colab", "JupyterHub"} and all("gh-pages" in one for one in buttons.values())
     assert all(
         "you" in button and "_sources/book/part/one.ipynb" in button for button in map(unslashed, buttons.values())
     )
