@@ -42,7 +42,8 @@ def draw(runs):
     figure = dq.figures.convergence(runs, against="bits", title="relative distance to the minimiser")
     kilobits = [f"{run.bits[-1] / 1000:.1f}" for run in runs]
     alt = (
-        "Relative distance to the minimiser against bits sent. To six digits, differentially quantized gradient descent with one bit a message "
+        "Relative distance to the minimiser against bits sent, for a server that follows the iteration. "
+        "To six digits, differentially quantized gradient descent with one bit per step "
         f"sends {kilobits[0]} kilobits, naively quantized gradient descent with 140 bits {kilobits[1]}, and gradient descent in float64 {kilobits[2]}."
     )
     opening, rest = dq.figures.show(figure, alt=alt).svg.split(">", 1)

@@ -4,6 +4,8 @@ import contextlib
 import io
 import re
 
+import numpy as np
+
 from .conftest import ROOT
 
 README = (ROOT / "README.md").read_text(encoding="utf8")
@@ -19,6 +21,16 @@ def test_examples_print_what_the_readme_shows():
         with contextlib.redirect_stdout(printed):
             exec(compile(code, "README.md", "exec"), {})
         assert printed.getvalue() == output
+
+
+def test_the_headline_is_what_the_example_measures():
+    example = {}
+    exec(re.search(r"```python\n(.*?)```", README, flags=re.S)[1].replace("4000", "6000"), example)
+    runs = example["quantized"], example["exact"]
+    steps = [round(np.flatnonzero(run.distance > 1e-6 * run.distance[0])[-1], -2) for run in runs]
+    assert "about {:,} steps instead of {:,}".format(*steps) in README
+    for page in (README, (ROOT / "book" / "intro.md").read_text(encoding="utf8")):
+        assert f"send it in {8 * example['problem'].dim} bytes" in page and "initial distance to the solution" in page
 
 
 def test_links_within_the_project_exist():
