@@ -115,6 +115,8 @@ def _child(folder, environment):
     """In the new process: drop the instructor's environment and terminal, then run the job."""
     if hasattr(os, "setsid"):
         os.setsid()
+    # The sandbox may run as another user, who has to read the tests. The folder around them is private.
+    os.umask(0o022)
     os.environ.clear()
     os.environ.update(environment)
     tempfile.tempdir = None
