@@ -54,6 +54,8 @@ def write_template(path: Path | str, grades: list[Grade]) -> None:
     there = {known.find(row.cells[0], row.cells[1]) for row in table.rows} if table else set()
     missing = []
     for grade in grades:
+        if grade.partner_of:  # a group's answers are marked once
+            continue
         withheld = grade.reason.startswith("no marks by tests")
         for mark in grade.marks:
             key = (plain(grade.student), mark.question)
@@ -167,7 +169,8 @@ def _wrong(student: str, question: str, points: str, known: dict[str, dict[str, 
 def _with(grade: Grade, given: dict[tuple[str, ...], tuple[float, str]]) -> Grade:
     marks = []
     for mark in grade.marks:
-        points, comment = given.get((plain(grade.student), mark.question), (mark.points, ""))
+        keys = [(plain(student), mark.question) for student in (grade.student, grade.partner_of) if student]
+        points, comment = next((given[key] for key in keys if key in given), (mark.points, ""))
         if comment.startswith("withheld: the tests gave"):
             comment = ""
         marks.append(mark._replace(points=points, comment=comment))

@@ -1,46 +1,28 @@
-"""What learning platforms write into the names of the files that they export: who handed a file in, and when.
+"""Attribute the files of a learning platform's export to the people who handed them in.
 
-Canvas       ``lovelaceada_LATE_1201_88001_warm-up.ipynb``: the name as one word, last name first, then the numbers of student and file
-Moodle       ``Ada Lovelace_1201_assignsubmission_file_/warm-up.ipynb``, or all in one name, and ``..._onlinetext_`` beside it
-Brightspace  ``1201-88001 - Ada Lovelace - Sep 24, 2026 926 PM/warm-up.ipynb``, or all in one name
-Blackboard   ``Warm-up_ada_attempt_2026-09-24-21-26-00_warm-up.ipynb``
+``platforms`` has the patterns of single names. Two platforms identify people by the layout instead:
+
 Gradescope   ``submission_88001/warm-up.ipynb``, and who that is in ``submission_metadata.yml``
-nbgrader     ``submitted/ada/warm-up/warm-up.ipynb`` with a ``timestamp.txt``, or ``ada+warm-up+2026-09-24 21:26:00 UTC``
+nbgrader     ``submitted/ada/warm-up/warm-up.ipynb`` with a ``timestamp.txt``
 
 Google Classroom adds no names: its folder in Drive holds the files as students have named them.
+
+An archive, a title or a student's own file can match a pattern by accident. So each match is judged by its context:
+the names beside it and the files below it.
 """
 
-import datetime
 import re
-from collections.abc import Iterable
-from typing import Any, NamedTuple
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable
+from itertools import accumulate
+from typing import Any
 
-from .files import File
+from . import dates, platforms
+from .files import File, nothing
+from .platforms import Member, Origin
 
-CANVAS = re.compile(
-    r"(?:(?P<name>[^\W\d_]\w*?)(?:_LATE)?_(?P<number>\d+)|(?:LATE_)?anon_(?P<nobody>[^\W_]+))"
-    r"_(?:(?P<order>\d{3,})_(?P<file>.+)|(?:text|link)\.html)"
-)
-MOODLE = re.compile(
-    r"(?P<name>.+?)(?:_(?P<number>\d+))?_assign(?:submission|feedback)_[a-z]+(?:_(?P<file>.*))?", re.DOTALL
-)
-BLACKBOARD = re.compile(r".*_(?P<id>[^_]+)_attempt_(?P<time>\d{4}(?:-\d\d){5})(?:_(?P<file>.+)|\.txt)", re.DOTALL)
-INBOUND = re.compile(r"(?P<id>.+)\+.+\+(?P<time>\d{4}-\d\d-\d\d[ _]\d\d.\d\d.\d\d).*", re.DOTALL)
-MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split()
 METADATA = "submission_metadata.yml"
-
-
-class Origin(NamedTuple):
-    """Who handed a file in, according to the platform: ``key`` is the same for all files of a person, and ``ids`` are reliable, unlike ``name``.
-
-    A later file has a higher ``order``; ``file`` is the name that the student gave it.
-    """
-
-    key: tuple[str, ...]
-    name: str
-    ids: tuple[str, ...] = ()
-    order: float = 0.0
-    file: str = ""
+_DEEPEST = 50  # levels of folders in which a platform's name is looked for
 
 
 def origin(path: str) -> Origin | None:
@@ -59,75 +41,24 @@ def origin(path: str) -> Origin | None:
     Examples
     --------
     >>> from dqlab.grading import exports
-    >>> exports.origin("export/lovelaceada_LATE_1201_88001_warm-up.ipynb")
-    Origin(key=('canvas', '1201'), name='lovelaceada', ids=(), order=88001.0, file='warm-up.ipynb')
+    >>> exports.origin("export/lovelaceada_LATE_1201_88001_warm-up.ipynb")[:5]
+    (('canvas', '1201'), 'lovelaceada', (), 88001.0, 'warm-up.ipynb')
     >>> exports.origin("Ada Lovelace_7_assignsubmission_file_/data/a.csv").file
     'data/a.csv'
     >>> exports.origin("ada/warm-up.ipynb") is None
     True
     """
-    parts = path.split("/")
-    for place, part in enumerate(parts):
-        if len(part) > 1000:  # no platform writes such a name, and some patterns would be slow on it
-            continue
-        found = _canvas(part) or _moodle(part) or _brightspace(part) or _blackboard(part) or _inbound(part)
-        if found:
-            return found._replace(file="/".join(filter(None, [found.file, *parts[place + 1 :]])))
-        if part == "submitted" and len(parts) > place + 3:
-            return Origin(("nbgrader", parts[place + 1]), "", (parts[place + 1],), 0.0, "/".join(parts[place + 3 :]))
-    return None
+    return origins([File(path, nothing)]).get(path)
 
 
-def _canvas(part: str) -> Origin | None:
-    found = CANVAS.fullmatch(part)
-    if not found or found["name"] and found["name"] != found["name"].lower():
-        return None
-    key = found["number"] or f"anon_{found['nobody']}"
-    return Origin(("canvas", key), found["name"] or key, (), float(found["order"] or 0), found["file"] or "")
-
-
-def _moodle(part: str) -> Origin | None:
-    found = MOODLE.fullmatch(part)
-    if not found:
-        return None
-    return Origin(("moodle", found["name"], found["number"] or ""), found["name"], file=found["file"] or "")
-
-
-def _brightspace(part: str) -> Origin | None:
-    words = part.split(" - ")
-    if len(words) < 3 or not re.fullmatch(r"\d+-\d+", words[0]):
-        return None
-    return Origin(("brightspace", words[1]), words[1], order=_moment(words[2]), file=" - ".join(words[3:]))
-
-
-def _blackboard(part: str) -> Origin | None:
-    found = BLACKBOARD.fullmatch(part)
-    order = float(re.sub(r"\D", "", found["time"])) if found else 0.0
-    return Origin(("blackboard", found["id"]), "", (found["id"],), order, found["file"] or "") if found else None
-
-
-def _inbound(part: str) -> Origin | None:
-    found = INBOUND.fullmatch(part)
-    order = float(re.sub(r"\D", "", found["time"])) if found else 0.0
-    return Origin(("nbgrader", found["id"]), "", (found["id"],), order) if found else None
-
-
-def _moment(text: str) -> float:
-    """``Sep 24, 2026 926 PM`` as a number that grows with time; 0 for another format."""
-    found = re.match(r"(\w{3})\w* (\d{1,2}),? (\d{4}) (\d{1,2})[:.]?(\d\d) ?([AP]M)?", text, re.IGNORECASE | re.ASCII)
-    if not found or found[1].lower() not in MONTHS:
-        return 0.0
-    day, year, hour, minute = (int(found[place]) for place in (2, 3, 4, 5))
-    hour = hour % 12 + 12 * (found[6].upper() == "PM") if found[6] else hour
-    return ((year * 12 + MONTHS.index(found[1].lower())) * 31 + day) * 1440.0 + hour * 60 + minute
-
-
-def origins(files: Iterable[File]) -> dict[str, Origin]:
+def origins(files: Iterable[File], on_roster: Callable[[str], bool] = lambda login: False) -> dict[str, Origin]:
     """Who handed in which file, as far as a platform tells.
 
     Parameters
     ----------
     files : iterable of File
+    on_roster : callable, optional
+        Whether a login is on the roster.
 
     Returns
     -------
@@ -142,27 +73,130 @@ def origins(files: Iterable[File]) -> dict[str, Origin]:
     ('ada',)
     """
     files = list(files)
-    folders: dict[str, Origin] = {}
+    below: dict[str, list[str]] = defaultdict(list)  # every file and folder, with the files at or below it
     for file in files:
-        above, _, name = file.path.rpartition("/")
-        if name == METADATA:
-            folders |= {f"{above}/{place}".lstrip("/"): who for place, who in gradescope(file.read(2**26)).items()}
-        elif name == "timestamp.txt" and above.count("/") >= 1:
-            student = above.split("/")[-2]
-            folders[above] = Origin(("nbgrader", student), "", (student,))
+        for entry in accumulate(file.path.split("/")[:_DEEPEST], "{}/{}".format):
+            below[entry].append(file.path)
+    claims = _match_nbgrader(files, on_roster) | _match_entries(below, on_roster)
+    claims = _drop_accidents(claims, below, on_roster) | _match_gradescope(files)
+    doubtful = _find_doubtful(claims, below)
+    found: dict[str, Origin] = {}
+    for entry in sorted(claims, key=len, reverse=True):  # innermost first, so that a student's folder overrides
+        claim, paths = claims[entry], below.get(entry, [])
+        inner = [found.get(path) for path in paths if _is_code(path)]
+        if not _holds_class(paths, found) and not (entry in doubtful and (len(inner) > 1 or any(inner))):
+            for path in paths:
+                found[path] = claim._replace(file="/".join(filter(None, [claim.file, path[len(entry) + 1 :]])))
+    return found
+
+
+def _is_code(path: str) -> bool:
+    return path.lower().endswith((".ipynb", ".py"))
+
+
+def _parent(entry: str) -> str:
+    return entry.rpartition("/")[0]
+
+
+def _export_folder(entry: str, claim: Origin) -> str:
+    """The folder in which classmates' work lies, too. nbgrader has a folder per student between."""
+    folder = _parent(entry)
+    return _parent(folder) if claim.key == ("nbgrader", folder.rpartition("/")[2]) else folder
+
+
+def _count_people(some: Iterable[Origin]) -> int:
+    """How many people are certainly there: ``hw_1_2026_a`` and ``hw_2_2026_b`` are not two students on Canvas."""
+    some = list(some)
+    canvas = [one for one in some if one.key[0] == "canvas"]
+    on_canvas = min(len({getattr(one, field) for one in canvas}) for field in ("key", "name", "order"))
+    return on_canvas + len({one.key for one in some if one.key[0] != "canvas"})
+
+
+def _holds_class(paths: list[str], found: dict[str, Origin]) -> bool:
+    """Whether a folder's files belong to several people, and most of its notebooks are among those files."""
+    code = [path for path in paths if _is_code(path)] or paths
+    attributed = sum(path in found for path in code)
+    return 2 * attributed > len(code) and _count_people(found[path] for path in paths if path in found) > 1
+
+
+def _match_entries(below: dict[str, list[str]], on_roster: Callable[[str], bool]) -> dict[str, Origin]:
+    """Each entry's best match: the platform that explains most of its folder, then the one that finds most people."""
+    by_name = platforms.match_names({entry.rpartition("/")[2] for entry in below}, on_roster)
+    matches = {entry: by_name[name] for entry in below if (name := entry.rpartition("/")[2]) in by_name}
+    keys: dict[tuple[str, str], list[tuple[str, ...]]] = defaultdict(list)
+    for entry, some in matches.items():
+        for one in some:
+            keys[_parent(entry), one.key[0]].append(one.key)
+    support = {where: (len(some), len(set(some))) for where, some in keys.items()}
+
+    def choose(entry: str) -> Origin:
+        folder = _parent(entry)
+        return max(matches[entry], key=lambda one: (support[folder, one.key[0]], not one.weak, one.key[0] == "canvas"))
+
+    return {entry: choose(entry) for entry in matches}
+
+
+def _find_doubtful(claims: dict[str, Origin], below: dict[str, list[str]]) -> set[str]:
+    """The weak matches that no classmate's work in the same folder and format confirms."""
+    folders: dict[tuple[str, str], list[Origin]] = defaultdict(list)
+    with_code: dict[tuple[str, str], list[Origin]] = defaultdict(list)
+    for entry, claim in claims.items():
+        folder = _export_folder(entry, claim), claim.key[0]
+        folders[folder].append(claim)
+        if any(map(_is_code, below.get(entry, []))):
+            with_code[folder].append(claim)
+    confirmed = {one.key for folder, some in with_code.items() if _count_people(some) > 1 for one in folders[folder]}
+    return {entry for entry, claim in claims.items() if claim.weak and claim.key not in confirmed}
+
+
+def _drop_accidents(
+    claims: dict[str, Origin], below: dict[str, list[str]], on_roster: Callable[[str], bool]
+) -> dict[str, Origin]:
+    """Remove the doubtful matches that could join several people, such as ``hw_1_2026_final.ipynb`` in two folders."""
+    doubtful = {entry: claims[entry] for entry in _find_doubtful(claims, below)}
+    folders = Counter(
+        key for key, _ in {(claim.key, _export_folder(entry, claim)) for entry, claim in doubtful.items()}
+    )
+    uses = Counter((claim.key, claim.order) for claim in doubtful.values())
+    accidents = {claim.key for claim in doubtful.values() if folders[claim.key] > 1 and claim.key[0] != "canvas"}
+    for claim in doubtful.values():
+        # Canvas gives each file a number of its own, which is not a student's id.
+        if claim.key[0] == "canvas" and claim.order:
+            if len(claim.key[1]) < 3 or uses[claim.key, claim.order] > 1 or on_roster(f"{claim.order:.0f}"):
+                accidents.add(claim.key)
+    return {entry: claim for entry, claim in claims.items() if claim.key not in accidents}
+
+
+def _match_nbgrader(files: list[File], on_roster: Callable[[str], bool]) -> dict[str, Origin]:
+    """The folders ``<student>/<assignment>`` that lie in ``submitted`` or have a ``timestamp.txt``."""
     found: dict[str, Origin] = {}
     for file in files:
         parts = file.path.split("/")
-        for place in range(1, len(parts) + 1):
-            who = folders.get("/".join(parts[:place]))
-            if who:
-                found[file.path] = who._replace(file="/".join(parts[place:]))
-                break
-        else:
-            said = origin(file.path)
-            if said:
-                found[file.path] = said
-    return found
+        if "submitted" in parts[:-3]:
+            index = parts.index("submitted")
+            student = Origin(("nbgrader", parts[index + 1]), "", (parts[index + 1],), weak=True)
+            found.setdefault("/".join(parts[: index + 3]), student)
+        if file.name == "timestamp.txt" and len(parts) >= 3:
+            stamp, weak = _read_stamp(file), parts[-4:-3] != ["submitted"]
+            student = Origin(("nbgrader", parts[-3]), "", (parts[-3],), weak=weak)
+            found[_parent(file.path)] = student.at(stamp[:19], dates.parse_iso(stamp))
+    return {entry: one._replace(weak=one.weak and not on_roster(one.ids[0])) for entry, one in found.items()}
+
+
+def _read_stamp(file: File) -> str:
+    try:
+        return file.read(100).decode("ascii", errors="replace").strip()
+    except (ValueError, OSError):
+        return ""
+
+
+def _match_gradescope(files: list[File]) -> dict[str, Origin]:
+    return {
+        f"{_parent(file.path)}/{folder}".lstrip("/"): who
+        for file in files
+        if file.name == METADATA
+        for folder, who in gradescope(file.read(2**26)).items()
+    }
 
 
 def gradescope(data: bytes) -> dict[str, Origin]:
@@ -182,8 +216,8 @@ def gradescope(data: bytes) -> dict[str, Origin]:
     --------
     >>> from dqlab.grading import exports
     >>> text = b"submission_7:\\n  :submitters:\\n  - :name: Ada Lovelace\\n    :sid: '12'\\n    :email: ada@example.org\\n"
-    >>> exports.gradescope(text)["submission_7"]
-    Origin(key=('gradescope', 'ada@example.org'), name='Ada Lovelace', ids=('12', 'ada@example.org'), order=0.0, file='')
+    >>> exports.gradescope(text)["submission_7"][:3]
+    (('gradescope', 'ada@example.org'), 'Ada Lovelace', ('12', 'ada@example.org'))
     """
     text = data.decode("utf8", errors="replace").replace("\r\n", "\n")
     found = {}
@@ -192,13 +226,21 @@ def gradescope(data: bytes) -> dict[str, Origin]:
         people = re.search(r"^  :submitters:[ \t]*\n((?:  (?:- |  |-$)[^\n]*\n?)+)", rest, re.MULTILINE)
         submitters = _loaded(people[1]) if people else []
         if submitters:
-            ids = [str(one[key]) for one in submitters for key in (":sid", ":email") if one.get(key)]
-            names = ", ".join(str(one.get(":name") or "") for one in submitters)
-            key = ", ".join(str(one.get(":email") or one.get(":sid") or one.get(":name")) for one in submitters)
-            moment = re.search(r"^  :created_at: ['\"]?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)", rest, re.MULTILINE)
-            order = datetime.datetime.fromisoformat(moment[1]).timestamp() if moment else 0.0
-            found[name.rstrip().rstrip(":").strip("'\"")] = Origin(("gradescope", key), names, tuple(ids), order)
+            moment = re.search(r"^  :created_at: ['\"]?(.*)", rest, re.MULTILINE)
+            stamp = moment[1] if moment else ""
+            folder = name.rstrip().rstrip(":").strip("'\"")
+            found[folder] = _join_submitters(submitters).at(stamp[:19], dates.parse_iso(stamp))
     return found
+
+
+def _join_submitters(submitters: list[dict[str, Any]]) -> Origin:
+    members = tuple(
+        Member(str(one.get(":name") or ""), tuple(str(one[key]) for key in (":sid", ":email") if one.get(key)))
+        for one in submitters
+    )
+    key = ", ".join(member.ids[-1] if member.ids else member.name for member in members)
+    names, ids = ", ".join(member.name for member in members), tuple(one for member in members for one in member.ids)
+    return Origin(("gradescope", key), names, ids, members=members if len(members) > 1 else ())
 
 
 def _loaded(text: str) -> list[dict[str, Any]]:

@@ -4,6 +4,8 @@ import functools
 import statistics
 from pathlib import Path
 
+from . import class_list
+
 TEMPLATES = Path(__file__).parent / "templates"
 
 
@@ -85,16 +87,19 @@ def instructor_page(autograder, grades, links, complaints=(), marking=None):
         HTML.
     """
     ordered = sorted(grades, key=lambda grade: (not (grade.reason or grade.flags), grade.student))
+    present = [grade for grade in grades if not grade.is_missing]
     return _template("index.html").render(
         autograder=autograder,
         grades=ordered,
         links=links,
         complaints=list(complaints),
         marking=marking or {},
-        bars=histogram([grade.total for grade in grades], autograder.points),
-        means=_means(autograder, grades),
-        median=statistics.median([grade.total for grade in grades]) if grades else 0,
-        waiting=sum(bool(grade.pending) for grade in grades),
+        submitted=sum(grade.is_submission for grade in grades),
+        lists=class_list.collect_lists(grades),
+        bars=histogram([grade.total for grade in present], autograder.points),
+        means=_means(autograder, present),
+        median=statistics.median([grade.total for grade in present]) if present else 0,
+        waiting=sum(bool(grade.pending) for grade in grades if grade.is_submission),
         troubled=sum(bool(grade.reason or grade.flags) for grade in grades),
     )
 

@@ -7,9 +7,9 @@ graded. ``guard.py`` says what cannot be guaranteed.
 """
 
 import argparse
+import datetime
 import hashlib
 import json
-import os
 import re
 import shutil
 import sys
@@ -17,12 +17,12 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-from joblib import Parallel, delayed
+from joblib import Parallel, cpu_count, delayed
 from tqdm import tqdm
 
 from ..sources import SOURCE_DIGEST
 from ..store import write_atomically
-from . import answers, autograder, by_hand, exports, launch, marks, notebooks, reports, sandbox, stops, submissions
+from . import answers, autograder, by_hand, class_list, launch, marks, notebooks, reports, sandbox, stops, submissions
 
 REFERENCE = "reference"
 
@@ -49,7 +49,7 @@ class Setting(NamedTuple):
         return f"{re.sub('[^a-z0-9]+', '-', student)[:40]}-{digest}"
 
 
-def grade(folder, out, root, assignment=None, roster=None, limits=None, jobs=None, progress=True):
+def grade(folder, out, root, assignment=None, roster=None, limits=None, jobs=None, progress=True, due=None):
     """Grade all submissions in a folder.
 
     Parameters
@@ -67,13 +67,16 @@ def grade(folder, out, root, assignment=None, roster=None, limits=None, jobs=Non
     limits : dqlab.grading.sandbox.Limits, optional
         What a submission may use.
     jobs : int, optional
-        How many run at a time; by default as many as there are cores.
+        How many run at a time; by default as many as there are cores, within a container's quota.
     progress : bool
         Whether to show a progress bar.
+    due : datetime.datetime, optional
+        The deadline. Work that the export dates after it is listed as late, and loses no points.
 
     Returns
     -------
     list of dqlab.grading.marks.Grade
+        One per submission, group member and student on the roster.
 
     Raises
     ------
@@ -81,7 +84,8 @@ def grade(folder, out, root, assignment=None, roster=None, limits=None, jobs=Non
         If there is nothing to grade, the assignment is not clear, or the reference solution does not get full marks here.
     """
     out, root = Path(out), Path(root)
-    found, unclaimed = submissions.sort(folder, submissions.read_roster(roster) if roster else (), assignment)
+    students = submissions.read_roster(roster) if roster else ()
+    found, unclaimed = submissions.sort(folder, students, assignment)
     if not found:
         raise ValueError(f"submissions: there is no notebook in {folder}")
     limits = sandbox.Limits() if limits is None else limits
@@ -93,8 +97,8 @@ def grade(folder, out, root, assignment=None, roster=None, limits=None, jobs=Non
     warm(setting)
     found = [_right_assignment(one, graded.name) for one in found]
     wanted = [one for one in found if one.is_there]
-    results = _run_all(setting, wanted, jobs or os.cpu_count() or 1, progress)
-    return report(setting, found, results, unclaimed)
+    results = _run_all(setting, wanted, jobs or cpu_count(), progress)
+    return report(setting, found, results, unclaimed, students, due)
 
 
 def guess(found):
@@ -206,7 +210,7 @@ def _result(setting, one):
 def _graded(setting, one, result):
     """A submission's marks, and what the student should know beside them."""
     grade = stops.under_questions(marks.grade(setting.autograder, one, result), result or {})
-    names = [exports.origin(file.path) for file in one.beside]
+    names = [one.origin_of(file.path) for file in one.beside]
     names = [said.file if said and said.file else file.name for said, file in zip(names, one.beside)]
     return (
         grade._replace(notes=(*grade.notes, f"Also handed in, which costs nothing: {', '.join(names)}"))
@@ -215,7 +219,7 @@ def _graded(setting, one, result):
     )
 
 
-def report(setting, found, results, unclaimed=()):
+def report(setting, found, results, unclaimed=(), roster=(), due=None):
     """Write grades and feedback.
 
     Parameters
@@ -226,6 +230,10 @@ def report(setting, found, results, unclaimed=()):
         By student.
     unclaimed : iterable of str
         Files that belong to nobody.
+    roster : sequence of dqlab.grading.people.Student
+        Everyone on it gets a row.
+    due : datetime.datetime, optional
+        The deadline.
 
     Returns
     -------
@@ -233,8 +241,10 @@ def report(setting, found, results, unclaimed=()):
     """
     table = setting.out / "manual.csv"
     grades = [_graded(setting, one, results.get(one.student)) for one in found]
+    grades = class_list.complete_grades(setting.autograder, found, grades, roster, due)
     by_hand.write_template(table, grades)
     grades, complaints = by_hand.merge(table, grades)
+    complaints += class_list.check_times(found, due)
     if unclaimed:
         names = ", ".join(unclaimed[:20]) + (f" and {len(unclaimed) - 20} more" if len(unclaimed) > 20 else "")
         complaints = [*complaints, f"Files that name no student, and were not used: {names}"]
@@ -258,14 +268,24 @@ def summary(setting_out, grades):
     -------
     str
     """
-    lines = [f"{len(grades)} submissions graded: {Path(setting_out) / 'index.html'}"]
+    lines = [f"{sum(one.is_submission for one in grades)} submissions graded: {Path(setting_out) / 'index.html'}"]
     for one in grades:
         if one.reason or one.flags:
             lines.append(f"  {one.student}: {'; '.join(filter(None, [one.reason, *one.flags]))}")
-    waiting = sum(bool(one.pending) for one in grades)
+    waiting = sum(bool(one.pending) for one in grades if one.is_submission)
     if waiting:
         lines.append(f"{waiting} wait for marks by hand: fill in {Path(setting_out) / 'manual.csv'} and grade again.")
     return "\n".join("".join(c if c.isprintable() else "?" for c in line) for line in lines)
+
+
+def _parse_deadline(text: str) -> datetime.datetime:
+    """A deadline includes its last minute or, if it has no time, its whole day."""
+    try:
+        due = datetime.datetime.fromisoformat(text)
+    except ValueError:
+        raise argparse.ArgumentTypeError(f'expected a date such as "2026-10-05 23:59", got {text!r}') from None
+    due = due.replace(hour=23, minute=59) if len(text) <= len("2026-10-05") else due
+    return due.replace(second=59) if len(text) <= len("2026-10-05 23:59") or text[16] != ":" else due
 
 
 def main(arguments=None):
@@ -275,6 +295,7 @@ def main(arguments=None):
     parser.add_argument("--out", required=True, type=Path)
     parser.add_argument("--assignment", help="by default the one that the notebooks name")
     parser.add_argument("--roster", type=Path, help="CSV with student_id, and file or name if wanted")
+    parser.add_argument("--due", type=_parse_deadline, help='list later work as late, e.g. "2026-10-05 23:59"')
     parser.add_argument(
         "--time", type=float, default=120.0, help="seconds of processor time for a submission (default: 120)"
     )
@@ -293,7 +314,9 @@ def main(arguments=None):
         )
     limits = sandbox.Limits(given.time, max(given.time / 4, min(given.time, 5.0)), int(given.memory * 2**30))
     try:
-        grades = grade(given.submissions, given.out, given.root, given.assignment, given.roster, limits, given.jobs)
+        grades = grade(
+            given.submissions, given.out, given.root, given.assignment, given.roster, limits, given.jobs, due=given.due
+        )
     except ValueError as error:
         sys.exit(str(error))
     print(summary(given.out, grades))

@@ -1,12 +1,13 @@
 """Group files by person, whatever folders they lie in, and find the newest of each."""
 
+import os
 import re
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple
 
 from . import people
 from .exports import Origin
-from .files import File
+from .files import LARGEST, File
 
 AGAIN = {"copy", "corrected", "final", "fixed", "last", "late", "neu", "new", "newest", "resubmission", "resubmitted"}
 AGAIN |= {"revised", "update", "updated", "version"}
@@ -21,6 +22,7 @@ class Work(NamedTuple):
     ids: tuple[str, ...] = ()
     assignments: tuple[str, ...] = ()
     reason: str = ""
+    terms: tuple[str, ...] = ()
 
 
 class Person(NamedTuple):
@@ -30,9 +32,13 @@ class Person(NamedTuple):
     ids: tuple[str, ...]
     place: str
     works: tuple[Work, ...]
+    split_from: tuple[str, ...] = ()
+    """The ids named by all notebooks that were handed in together with these, if they had to be separated."""
 
 
-def by_person(works: Iterable[Work], known: Callable[[str], bool]) -> tuple[list[Person], list[Work]]:
+def by_person(
+    works: Iterable[Work], known: Callable[[str], bool], on_roster: Callable[[str], bool] = lambda login: False
+) -> tuple[list[Person], list[Work]]:
     """Files sorted by who handed them in.
 
     Parameters
@@ -40,6 +46,8 @@ def by_person(works: Iterable[Work], known: Callable[[str], bool]) -> tuple[list
     works : iterable of Work
     known : callable
         Whether a name is that of a student.
+    on_roster : callable, optional
+        Whether an id is on the roster. Notebooks that name different such ids never belong to one person.
 
     Returns
     -------
@@ -61,21 +69,35 @@ def by_person(works: Iterable[Work], known: Callable[[str], bool]) -> tuple[list
             exported.setdefault(work.origin.key, []).append(work)
         else:
             others.append((work.file.path, work))
-    found = [person for group in exported.values() for person in _exported(group)]
     plain, unclaimed = _plain(others, known)
-    return found + plain, unclaimed
+    found = [*map(_exported, exported.values()), *plain]
+    return [part for person in found for part in _split_by_id(person, on_roster)], unclaimed
 
 
-def _exported(group: list[Work]) -> Iterable[Person]:
-    """One person; or several, if a platform gives them the same name but their notebooks name different ids."""
+def _exported(group: list[Work]) -> Person:
     origin = next(work.origin for work in group if work.origin)
-    ids = {one for work in group for one in work.ids[:1]}
-    if origin.key[0] != "brightspace" or len(ids) < 2:  # all others count their users
-        yield Person(origin.name, origin.ids, _place(group), tuple(group))
-        return
-    for one in sorted(ids):
-        own = [work for work in group if work.ids[:1] == (one,)]
-        yield Person(origin.name, origin.ids, _place(own), tuple(own))
+    return Person(origin.name, origin.ids, _place(group), tuple(group))
+
+
+def _split_by_id(person: Person, on_roster: Callable[[str], bool]) -> list[Person]:
+    """One person per id, if the notebooks name several ids of the roster, or only a weak pattern has joined them."""
+    ids = sorted({one for work in person.works for one in work.ids[:1]} - {"reference"})
+    weak = all(work.origin and work.origin.weak for work in person.works)
+    if len(ids) < 2 or sum(map(on_roster, ids)) < 2 and not weak:
+        return [person]
+    parts: dict[tuple[str, ...], list[Work]] = {}
+    for work in person.works:
+        if work.wanted:
+            parts.setdefault(work.ids[:1] or ("", work.file.path), []).append(work)
+    paths = {key: [work.file.path for work in part] for key, part in parts.items()}
+    for work in person.works:
+        if not work.wanted:  # a photograph goes with the notebooks whose paths are most like its own
+            shared = {key: max(len(os.path.commonprefix([work.file.path, p])) for p in paths[key]) for key in parts}
+            longest = max(shared.values())
+            for key in parts:
+                if shared[key] == longest:
+                    parts[key].append(work)
+    return [Person(person.name, person.ids, _place(part), tuple(part), tuple(ids)) for part in parts.values()]
 
 
 def _place(group: Sequence[Work]) -> str:
@@ -159,7 +181,7 @@ def newest(works: Sequence[Work], assignment: str | None = None) -> tuple[Work |
     work : Work or None
         The newest that can be read and names a student, if there is one; None if no file can be a submission.
     sure : bool
-        Whether no other one is equally new.
+        Whether no other one is equally new, or has a date that cannot be compared with this one's.
 
     Examples
     --------
@@ -171,13 +193,66 @@ def newest(works: Sequence[Work], assignment: str | None = None) -> tuple[Work |
     wanted = [work for work in works if work.wanted]
     if not wanted:
         return None, True
+    *others, best = sorted(wanted, key=lambda work: (_rank(work, assignment), len(work.file.path), work.file.path))
+    rivals = [work for work in others if _rank(work, assignment)[:3] == _rank(best, assignment)[:3]]
+    tied = any(_rank(work, assignment) == _rank(best, assignment) for work in rivals)
+    return best, not tied and all(_stamp(work) == _stamp(best) or _is_later(best, work) for work in rivals)
 
-    def rank(work: Work) -> tuple[float, ...]:
-        fits = 2 if assignment in work.assignments else 1 if not work.assignments else 0
-        if fits == 1 and assignment and assignment in work.file.path.split("/"):
-            fits = 2
-        order = work.origin.order if work.origin else 0.0
-        return (not work.reason, fits if assignment else 0, bool(work.ids), order, work.file.changed)
 
-    ranked = sorted(wanted, key=lambda work: (rank(work), len(work.file.path), work.file.path))
-    return ranked[-1], len(ranked) == 1 or rank(ranked[-2]) < rank(ranked[-1])
+def check_order(chosen: Work, works: Sequence[Work], assignment: str | None = None) -> list[str]:
+    """Flags for the instructor if the notebook that counts may not be a person's newest.
+
+    Parameters
+    ----------
+    chosen : Work
+        As ``newest`` returns it.
+    works : sequence of Work
+        All of that person's files.
+    assignment : str, optional
+
+    Returns
+    -------
+    list of str
+    """
+    rank = _rank(chosen, assignment)
+    others = [work for work in works if work.wanted and work is not chosen and not _is_copy(work, chosen)]
+    others = [
+        work for work in others if not work.assignments or {assignment, *chosen.assignments} & {*work.assignments}
+    ]
+    flags = []
+    for work in others:
+        if _rank(work, assignment)[:3] == rank[:3]:
+            # File times in an export show when it was packed, not when the student handed in.
+            if not (_is_later(chosen, work) if chosen.origin else chosen.file.changed > work.file.changed):
+                flags.append(f"of several notebooks none is known to be the newest: {chosen.file.path} was taken")
+        elif _is_later(work, chosen):
+            why = work.reason or f"it names no {'assignment' if work.ids else 'student'}"
+            flags.append(f"the newer {work.file.path} was not graded: {why}")
+    return list(dict.fromkeys(flags))
+
+
+def _rank(work: Work, assignment: str | None) -> tuple[float, ...]:
+    """Three numbers for how suitable a work is, then two for how new."""
+    fits = 2 if assignment in work.assignments else 1 if not work.assignments else 0
+    if fits == 1 and assignment and assignment in work.file.path.split("/"):
+        fits = 2
+    order = work.origin.order if work.origin else 0.0
+    return (not work.reason, fits if assignment else 0, bool(work.ids), order, work.file.changed)
+
+
+def _stamp(work: Work) -> str:
+    return work.origin.stamp if work.origin else ""
+
+
+def _is_later(a: Work, b: Work) -> bool:
+    """Whether the platform says that `a` was handed in after `b`, however its dates are read."""
+    if not a.origin or not b.origin:
+        return False
+    return a.origin.order > b.origin.order > 0 and all(s > t for s, t in zip(a.origin.times, b.origin.times))
+
+
+def _is_copy(a: Work, b: Work) -> bool:
+    """Whether two notebooks are identical, as when an export was downloaded twice."""
+    if a.reason or b.reason or a.file.size != b.file.size:
+        return False
+    return a.file.read(LARGEST) == b.file.read(LARGEST)

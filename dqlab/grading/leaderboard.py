@@ -8,7 +8,6 @@ import argparse
 import csv
 import hashlib
 import io
-import os
 import secrets
 import sys
 from pathlib import Path
@@ -247,6 +246,8 @@ def words(ranked):
 
 def main(arguments=None):
     """The command line."""
+    from joblib import cpu_count
+
     parser = argparse.ArgumentParser(description="Score the challenge's contestants and write the leaderboard.")
     parser.add_argument("--submissions", required=True, type=Path)
     parser.add_argument("--out", required=True, type=Path)
@@ -254,7 +255,7 @@ def main(arguments=None):
         "--secret", help="what fixes the hidden problems (default: that in OUT/secret.txt, or a new one)"
     )
     parser.add_argument("--secret-file", type=Path, help="a file that holds it")
-    parser.add_argument("--jobs", type=int, default=max(1, (os.cpu_count() or 1) // 2), help="how many at a time")
+    parser.add_argument("--jobs", type=int, default=max(1, cpu_count() // 2), help="how many at a time")
     given = parser.parse_args(arguments)
     if given.jobs < 1:
         parser.error("--jobs should be positive")

@@ -16,7 +16,11 @@ class Mark(NamedTuple):
 
 
 class Grade(NamedTuple):
-    """A student's marks, or why there are none (``reason``), with remarks for the instructor (``flags``) and for the student."""
+    """A student's marks, or why there are none (``reason``), with remarks for the instructor (``flags``) and for the student.
+
+    ``listed`` has a pair (list, text) for each list of the overview that the student is on.
+    ``partner_of`` is the group member whose submission these marks are for, if it is not the student's own.
+    """
 
     student: str
     source: str
@@ -24,6 +28,18 @@ class Grade(NamedTuple):
     reason: str = ""
     flags: tuple = ()
     notes: tuple = ()
+    listed: tuple = ()
+    partner_of: str = ""
+
+    @property
+    def is_missing(self) -> bool:
+        """Whether the student is on the roster and handed in nothing."""
+        return any(kind == "missing" for kind, _ in self.listed)
+
+    @property
+    def is_submission(self) -> bool:
+        """Whether the row stands for a submission of its own: neither a missing one nor a copy for a group member."""
+        return not self.is_missing and not self.partner_of
 
     @property
     def auto(self):

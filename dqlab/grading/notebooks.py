@@ -204,20 +204,21 @@ def _shell_call(node):
     return "cell" if node.func.attr == "run_cell_magic" and name in SHELL_CELLS else None
 
 
-def _argument_of(cells, function):
-    """The strings that the cells' code passes to a function as its first argument, as literals or through a variable."""
+def _argument_of(cells, function, index=0, keywords=("student_id", "assignment")):
+    """The strings that the cells' code passes to a function as one argument, as literals or through a variable."""
+    before = r"(?:[^,()\n]*,\s*)" * index + rf"(?:(?:{'|'.join(keywords)})\s*=\s*)?"
     found, named = [], {}
     for cell in cells:
         if cell.kind != "code" or not re.search(rf"\b{function}\b|^\w+ *=.*[\"']", cell.source, re.MULTILINE):
             continue
         tree = _parse(cell.source) if len(cell.source) <= LONGEST_CODE else None
         if tree is None:
-            found += re.findall(rf"\b{function}\(\s*[\"']([^\"'\n]*)[\"']", cell.source)
+            found += re.findall(rf"\b{function}\(\s*{before}[\"']([^\"'\n]*)[\"']", cell.source)
         for node in ast.walk(tree) if tree else ():
             if isinstance(node, ast.Assign) and isinstance(node.value, ast.Constant):
                 named |= {target.id: node.value for target in node.targets if isinstance(target, ast.Name)}
             if isinstance(node, ast.Call) and _called(node) == function:
-                values = [*node.args[:1], *(k.value for k in node.keywords if k.arg in ("student_id", "assignment"))]
+                values = [*node.args[index : index + 1], *(k.value for k in node.keywords if k.arg in keywords)]
                 values = [named.get(v.id) if isinstance(v, ast.Name) else v for v in values]
                 found += [_text(v.value) for v in values if isinstance(v, ast.Constant) and isinstance(v.value, str)]
     return found
@@ -247,6 +248,18 @@ def student_ids(cells):
     """
     ids = [text.strip().casefold() for text in _argument_of(cells, "student")]
     return list(dict.fromkeys(i for i in ids if i and i != PLACEHOLDER))
+
+
+def terms(cells: list[Cell]) -> list[str]:
+    """The terms that a notebook names by ``coursework.student(..., term="...")``, each once.
+
+    Examples
+    --------
+    >>> from dqlab.grading import notebooks
+    >>> notebooks.terms([notebooks.Cell("code", 'me = coursework.student("ada", term="2026")')])
+    ['2026']
+    """
+    return list(dict.fromkeys(_argument_of(cells, "student", 1, ("term",))))
 
 
 def assignments(cells):

@@ -82,7 +82,7 @@ def write(folder, autograder, grades, answers, complaints=()):
         "title": autograder.title,
         "term": autograder.term,
         "points": autograder.points,
-        "students": [_as_dict(grade, answers.get(grade.student, {})) for grade in grades],
+        "students": [_as_dict(grade, answers.get(grade.partner_of or grade.student, {})) for grade in grades],
     }
     write_atomically(folder / "grades.json", (json.dumps(content, indent=1) + "\n").encode())
     for grade in grades:
@@ -101,8 +101,9 @@ def write(folder, autograder, grades, answers, complaints=()):
 def _write_marking(folder, autograder, grades, answers, links):
     """Write the pages for marking by hand; returns the address of each question's page, relative to the index."""
     folder.mkdir(exist_ok=True)
+    submitted = [grade for grade in grades if grade.is_submission]
     seen = {student: f"../{link}" for student, link in links.items()}
-    for name, page in marking.pages(autograder, grades, answers, seen).items():
+    for name, page in marking.pages(autograder, submitted, answers, seen).items():
         write_atomically(folder / name, page.encode())
     by_hand = [question.name for question in autograder.questions if question.manual]
     return {name: f"marking/{marking.file_name(name)}" for name in by_hand}

@@ -4,7 +4,7 @@ from collections import Counter
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
-from . import exports, files, handed_in, notebooks, people, pictures, roster
+from . import exports, files, groups, handed_in, notebooks, people, pictures, roster
 from .people import Student
 
 DOCUMENTS = (".pdf", ".heic", ".heif", ".doc", ".docx", ".odt", ".pages", ".rtf", ".tex")
@@ -20,12 +20,18 @@ class _Submission(NamedTuple):
     assignments: tuple = ()
     numbers: str = ""
     beside: tuple = ()
+    origins: dict | None = None
+    terms: tuple = ()
+    group: tuple = ()
+    split: bool = False
 
 
 class Submission(_Submission):
     """What one student handed in. Without ``data`` (a notebook's bytes) there is a ``reason``; ``flags`` are for the instructor.
 
     ``numbers`` is the id from which the student's data are drawn, and ``beside`` are the other files that were handed in, as ``files.File``.
+    ``origins`` is what the platform says of these files, by path; ``terms`` are those that the notebook names;
+    ``group`` has the ids of the other submitters; ``split`` is true if it came together with other students' notebooks.
     """
 
     __slots__ = ()
@@ -40,6 +46,10 @@ class Submission(_Submission):
     def is_there(self):
         """Whether there is a notebook, without reading it."""
         return self[2] is not None
+
+    def origin_of(self, path: str) -> exports.Origin | None:
+        """What the platform says of one of this submission's files."""
+        return exports.origin(path) if self.origins is None else self.origins.get(path)
 
 
 def read_roster(path):
@@ -107,13 +117,13 @@ def sort(folder, roster=(), assignment=None):
     if not folder.is_dir():
         raise ValueError(f"submissions: there is no folder {folder}")
     listed = files.listed(folder)
-    origins = exports.origins(listed)
+    origins = exports.origins(listed, lambda login: roster.has(login.casefold()))
     works = [_work(file, origins.get(file.path)) for file in listed if not _of_platform(file, origins)]
 
     def known(name):
         return bool(people.certain(roster, (people.stem(name),), (name,)) or people.guessed(roster, name))
 
-    persons, loose = handed_in.by_person(works, known)
+    persons, loose = handed_in.by_person(works, known, roster.has)
     found = _one_each([_submission(person, roster, assignment) for person in persons], assignment)
     return _with_loose(found, loose, roster)
 
@@ -128,31 +138,44 @@ def _work(file, origin):
     name = file.name.lower()
     if ".ipynb" not in name and not file.reason:
         return handed_in.Work(file, origin)
-    ids, assignments, reason = (), (), file.reason
+    ids, assignments, terms, reason = (), (), (), file.reason
     if not reason:
         try:
             cells = notebooks.read(file.read(files.LARGEST + 1), with_pictures=False)
             ids, assignments = tuple(notebooks.student_ids(cells)), tuple(notebooks.assignments(cells))
+            terms = tuple(notebooks.terms(cells))
         except (ValueError, OSError) as error:
             reason = str(error)
-    return handed_in.Work(file, origin, True, ids, assignments, reason)
+    return handed_in.Work(file, origin, True, ids, assignments, reason, terms)
 
 
 def _submission(person, roster, assignment):
     """The notebook that counts among a person's work, and the student it belongs to."""
-    work, sure = handed_in.newest(person.works, assignment)
+    work, _ = handed_in.newest(person.works, assignment)
     beside = tuple(one.file for one in person.works if one is not work and one.file.name)
     if work is None or not work.file.name:
         reason = _why_none([one.file for one in person.works]) if work is None else work.reason
         work = handed_in.Work(files.File(person.place, files.nothing), person.works[0].origin, reason=reason)
+    person, partners = groups.choose_submitter(person, work, roster)
     student, numbers, flags = _identify(person, work, roster)
-    if not sure:
-        flags.append(f"of several notebooks none is known to be the newest: {work.file.name} was taken")
+    flags += _check_ids(person, work)
+    flags += handed_in.check_order(work, person.works, assignment) if work.wanted else []
     data = None if work.reason else work.file
     assignments = (
         work.assignments if assignment else tuple(dict.fromkeys(a for w in person.works for a in w.assignments))
     )
-    return Submission(student, work.file.path, data, work.reason, tuple(flags), assignments, numbers, beside)
+    found = Submission(student, work.file.path, data, work.reason, tuple(flags), assignments, numbers, beside)
+    origins = {one.file.path: one.origin for one in person.works if one.origin}
+    group = tuple(partner for partner in partners if partner != student)
+    return found._replace(origins=origins, terms=work.terms, group=group, split=bool(person.split_from))
+
+
+def _check_ids(person: handed_in.Person, work: handed_in.Work) -> list[str]:
+    """A flag if the notebooks that were handed in together name different students."""
+    if person.split_from:
+        return [f"notebooks that name {', '.join(person.split_from[:5])} came together, and were graded separately"]
+    others = sorted({one for other in person.works for one in other.ids[:1]} - {*work.ids})
+    return [f"other notebooks that came with it name {', '.join(others[:5])}, and were not graded"] if others else []
 
 
 def _why_none(listed):
@@ -176,6 +199,8 @@ def _identify(person, work, roster):
     certain = people.certain(roster, ids, (str(path), path.name, path.parts[0], *path.parts[:-1]))
     guess = people.guessed(roster, person.name) or (None if work.origin else people.guessed(roster, path.name))
     label = (next(iter(person.ids), "") or person.name).casefold() or "unnamed"
+    if person.split_from and roster.has(named):  # the path names the same person for all of these notebooks
+        return named, named, flags
     if certain:
         if named and named != certain:
             flags.append(f"the notebook names {named}, the file belongs to {certain}")
@@ -195,26 +220,35 @@ def _identify(person, work, roster):
 def _one_each(found, assignment):
     """One submission per student. Two people with the same id are numbered and flagged, unless one has no notebook or another assignment's."""
     groups = {}
-    for one in sorted(found, key=lambda one: (one.student, one.student not in people.words(one.source), one.source)):
+    for one in sorted(found, key=_precedence):
         groups.setdefault(one.student, []).append(one)
     kept = []
     for student, group in groups.items():
         good = [one for one in group if one.is_there]
         good = [one for one in good if assignment in one.assignments] or good
         if good and len(good) < len(group):
-            extra = [
-                file
-                for one in group
-                if one not in good
-                for file in (files.File(one.source, files.nothing), *one.beside)
-            ]
-            group = [good[0]._replace(beside=(*good[0].beside, *extra)), *good[1:]]
+            namesakes = [one for one in group if not one.is_there and _is_other_account(one, good[0])]
+            rest = [one for one in group if one not in good and one not in namesakes]
+            extra = [file for one in rest for file in (files.File(one.source, files.nothing), *one.beside)]
+            origins = {path: origin for one in (*rest, good[0]) for path, origin in one.origins.items()}
+            group = [good[0]._replace(beside=(*good[0].beside, *extra), origins=origins), *good[1:], *namesakes]
         for number, one in enumerate(group, 1):
             if len(group) > 1:
                 said = f"{len(group)} submissions have the id {student}; this one is {one.source}"
                 one = one._replace(student=student + f"#{number}" * (number > 1), flags=(*one.flags, said))
             kept.append(one)
     return kept
+
+
+def _precedence(one: Submission) -> tuple[str, bool, bool, str]:
+    """Among submissions with the same id, the first keeps it without a number."""
+    return one.student, one.split, one.student not in people.words(one.source), one.source
+
+
+def _is_other_account(a: Submission, b: Submission) -> bool:
+    """Whether one platform attributes two submissions to different people."""
+    first, second = a.origin_of(a.source), b.origin_of(b.source)
+    return bool(first and second and first.key[0] == second.key[0] and first.key != second.key)
 
 
 def _with_loose(found, loose, roster):
@@ -253,7 +287,7 @@ def photographs(one):
     for file in one.beside:
         if not file.name.lower().endswith(pictures.SUFFIXES + DOCUMENTS) or file.size > files.LARGEST:
             continue
-        said = exports.origin(file.path)
+        said = one.origin_of(file.path)
         path, order = (said.file, said.order) if said and said.file else (file.path, 0.0)
         if path not in newest or order >= newest[path][0]:
             newest[path] = order, file

@@ -1,0 +1,101 @@
+"""Account for the whole class: rows for group members and absent students, and the lists of the overview."""
+
+import datetime
+from collections.abc import Sequence
+
+from . import marks
+from .autograder import Autograder
+from .marks import Grade
+from .people import Student
+from .submissions import Submission
+
+TITLES = {"missing": "Nothing handed in", "late": "Late", "group": "Group members", "term": "Notebooks of another term"}
+
+
+def complete_grades(
+    autograder: Autograder,
+    found: Sequence[Submission],
+    grades: Sequence[Grade],
+    roster: Sequence[Student],
+    due: datetime.datetime | None = None,
+) -> list[Grade]:
+    """Flag late work, groups and other terms, and add a row for every student who has none.
+
+    Parameters
+    ----------
+    autograder : Autograder
+    found : sequence of Submission
+    grades : sequence of Grade
+        One per submission, in the same order.
+    roster : sequence of Student
+    due : datetime, optional
+        The deadline.
+
+    Returns
+    -------
+    list of Grade
+        In the order of the ids.
+    """
+    rows = {}
+    for one, grade in zip(found, grades, strict=True):
+        grade = _add_to_list(grade, "late", _describe_lateness(one, due))
+        rows[one.student] = _add_to_list(grade, "term", _describe_term(one, autograder.term))
+    for one, grade in [(one, rows[one.student]) for one in found if one.group]:
+        _add_group(rows, one, grade)
+    for student in roster:
+        if student.id not in rows:
+            absent = marks.grade(autograder, Submission(student.id, "", None, "nothing was handed in"))
+            rows[student.id] = absent._replace(listed=(("missing", student.name),))
+    return [rows[student] for student in sorted(rows)]
+
+
+def check_times(found: Sequence[Submission], due: datetime.datetime | None) -> list[str]:
+    """A remark for the overview if some submissions cannot be compared with the deadline."""
+    if due is None:
+        return []
+    unknown = [one.student for one in found if len(_compare_with_deadline(one, due)) != 1]
+    names = ", ".join(unknown[:20]) + (f" and {len(unknown) - 20} more" if len(unknown) > 20 else "")
+    return [f"The export has no usable time to compare with the deadline for: {names}"] if unknown else []
+
+
+def collect_lists(grades: Sequence[Grade]) -> list[tuple[str, str, list[tuple[str, str]]]]:
+    """The overview's lists that are not empty, as (kind, title, [(student, text), ...])."""
+    entries: dict[str, list[tuple[str, str]]] = {kind: [] for kind in TITLES}
+    for grade in grades:
+        for kind, text in grade.listed:
+            entries[kind].append((grade.student, text))
+    return [(kind, TITLES[kind], some) for kind, some in entries.items() if some]
+
+
+def _add_to_list(grade: Grade, kind: str, text: str) -> Grade:
+    return grade._replace(flags=(*grade.flags, text), listed=(*grade.listed, (kind, text))) if text else grade
+
+
+def _add_group(rows: dict[str, Grade], one: Submission, grade: Grade) -> None:
+    """Give each partner the group's marks, unless they have a submission of their own."""
+    rows[one.student] = _add_to_list(rows[one.student], "group", f"handed in together with {', '.join(one.group)}")
+    for partner in one.group:
+        if partner not in rows:
+            copy = grade._replace(student=partner, partner_of=one.student)
+            rows[partner] = _add_to_list(copy, "group", f"has the marks of the group submission of {one.student}")
+        elif not any(kind == "group" for kind, _ in rows[partner].listed):
+            text = f"in a group with {one.student}, but graded on a separate submission"
+            rows[partner] = _add_to_list(rows[partner], "group", text)
+
+
+def _compare_with_deadline(one: Submission, due: datetime.datetime) -> set[bool]:
+    """Whether the graded attempt is late, under each reading of its date."""
+    origin = one.origin_of(one.source)
+    return {time > due.timestamp() for time in origin.times} if origin else set()
+
+
+def _describe_lateness(one: Submission, due: datetime.datetime | None) -> str:
+    origin = one.origin_of(one.source)
+    if origin and due and _compare_with_deadline(one, due) == {True}:
+        return f"late: handed in {origin.stamp}"
+    return "late, according to the platform" if origin and origin.late else ""
+
+
+def _describe_term(one: Submission, term: str) -> str:
+    others = [named for named in one.terms if named != term]
+    return f"the notebook is of the term {', '.join(others[:3])}, not of {term}" if others else ""
