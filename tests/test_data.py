@@ -204,7 +204,8 @@ def test_names_lists_everything(home):
     assert {"ash331", "illc1850", "a9a", "news20", "rcv1", "rcv1_small", "diabetes"} <= set(listed.index)
     embedded = set(listed.index[listed["where"] == "embedded"])
     assert embedded == {"diabetes", "docstrings", "digits", "image_patches"}
-    assert set(listed["where"]) == {"embedded", "to download"}
+    assert set(listed["where"]) == {"embedded", "to download", "no address"}
+    assert set(listed.index[listed["where"] == "no address"]) == {"rcv1_small", "rcv1_small_test"}
 
 
 def test_the_registry_is_complete():
@@ -388,7 +389,7 @@ POSITIVE = {"a9a": 7841, "w8a": 1479, "mushrooms": 4208, "phishing": 6157, "rcv1
 
 def test_real_files_are_what_the_collections_publish():
     """Runs over the sets whose files are here: all of them in CI, the embedded one anywhere."""
-    here = [name for name, where in data.names()["where"].items() if where != "to download"]
+    here = [name for name, where in data.names()["where"].items() if where not in ("to download", "no address")]
     assert "diabetes" in here
     assert not FOLDER or "ash331" in here
     for name in set(here) & EXPECTED.keys():

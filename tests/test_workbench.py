@@ -64,6 +64,9 @@ def test_a_file_of_ones_own_and_what_is_wrong_with_it():
     bench.target.value = "price"
     bench.run(wait=True)
     assert "Done." in bench._said.value and bench.compared.problem["target"] == "price"
+    bench.upload.value = ({**about, "name": "own.svm", "content": memoryview(b"1 1:2\n")},)
+    bench.target.value, bench.index_base.value, bench.n_features.value = "", 0, "3"
+    assert {"index_base": 0, "n_features": 3}.items() <= bench.described().items()
 
 
 def test_the_page_answers_from_kept_runs(monkeypatch):

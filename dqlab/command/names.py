@@ -28,10 +28,12 @@ def known(kind: str | None) -> None:
             tell(recipes.GENERATED, {"rng"})
             click.secho("Problems of data, with data = NAME or file = PATH", bold=True)
             tell(recipes.OF_DATA, {"A", "X", "b", "y", "rng"})
+            click.echo(f"  With file: {' '.join(f'[{name}]' for name in recipes.READING)}")
         else:
             for name, row in names().iterrows():
                 shape = " x ".join("?" if size is None else f"{size:,}" for size in row["shape"])
-                click.echo(f"  {name:16}  {shape:16}  {'here' if row['where'] != 'to download' else row['where']}")
+                where = row["where"] if row["where"] in ("to download", "no address") else "here"
+                click.echo(f"  {name:16}  {shape:16}  {where}")
         click.echo()
 
 

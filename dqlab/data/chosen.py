@@ -7,10 +7,12 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from ..tables import numbers
+from ..tables.cells import is_boolean, number
 from ..tables.layout import SPACES, Layout, layout
 from ..tables.named import accented, normal
 from ..tables.records import SEPARATORS
-from .formats import Arrays, Text
+from .arrays import Arrays
+from .formats import Text
 
 Name = str | int
 
@@ -96,7 +98,8 @@ def of_text(
         said.append("without the first column, which has no name")
     if text := [j for j in plan.text if j != at and j not in dropped]:
         _refuse_text(text, plan.names, plan.width, file, numbers.example(lines, plan, text[0]))
-    texts = dropped | ({at} & set(plan.text) if at is not None else set())
+    has_labels = at is not None and (at in plan.text or numbers.holds_booleans(lines, plan, at))
+    texts = dropped | ({at} if at is not None and has_labels else set())
     columns = numbers.columns(found.data, file, plan, sorted(texts))
     if not plan.decimal and columns.decimal == ",":
         said.append("with decimal commas")
@@ -108,23 +111,43 @@ def of_text(
 
 def of_frame(frame: Any, file: str, target: Name | None, drop: Sequence[Name]) -> Table:
     """The columns of a pandas.DataFrame."""
-    import pandas as pd
-
     names = tuple(str(name) for name in frame.columns)
     at = None if target is None else _place(target, "target", names, len(names), file)
     dropped = {_place(name, "drop", names, len(names), file) for name in drop}
     values = np.full(frame.shape, np.nan)
     texts = {}
-    for j in range(len(names)):
+    for j in sorted(set(range(len(names))) - (dropped - {at})):
         column = frame.iloc[:, j]
-        if pd.api.types.is_numeric_dtype(column.dtype) and not pd.api.types.is_complex_dtype(column.dtype):
+        if _is_numeric(column):
             values[:, j] = column.to_numpy(np.float64, na_value=np.nan)
+            continue
+        labels, codes = _factorize(column, _shown(names, j), file)
+        if j != at and all(map(is_boolean, labels)):
+            values[:, j] = np.array([*map(number, labels), np.nan])[codes]
         else:
-            codes, found = pd.factorize(column)
-            texts[j] = [str(one) for one in found], codes
-    if text := [j for j in texts if j != at and j not in dropped]:
+            texts[j] = labels, codes
+    if text := [j for j in texts if j != at]:
         _refuse_text(text, names, len(names), file, repr("".join(texts[text[0]][0][:1])))
     return _chosen(numbers.Columns(values, texts, {}, [], "."), names, at, dropped, [], file)
+
+
+def _is_numeric(column: Any) -> bool:
+    """Whether a pandas.Series holds real numbers, decimal.Decimal included. Booleans are labels."""
+    import pandas as pd
+
+    return column.dtype.kind in "iuf" or pd.api.types.infer_dtype(column) == "decimal"
+
+
+def _factorize(column: Any, shown: str, file: str) -> tuple[list[str], np.ndarray]:
+    """The distinct values of a pandas.Series as text, and each row's index among them (-1: missing)."""
+    try:
+        codes, found = column.factorize()
+    except (TypeError, NotImplementedError):
+        raise ValueError(
+            f"{file}: column {shown} holds lists or records; leave it out with drop=[{shown}], or give each of their "
+            "elements a column of its own first"
+        ) from None
+    return [str(one) for one in found], codes
 
 
 def of_arrays(found: Arrays, file: str, drop: Sequence[Name]) -> Table:
@@ -142,13 +165,13 @@ def of_arrays(found: Arrays, file: str, drop: Sequence[Name]) -> Table:
         if y.shape not in ((X.shape[0],), (X.shape[0], 1)):
             raise ValueError(f"{file}: expected a target for each of {X.shape[0]} rows, got shape {y.shape}")
         y = y.ravel()
-        if y.dtype.kind in "US":
+        if y.dtype.kind in "USb":
             texts, y = np.unique(y.astype(str), return_inverse=True)
             labels = texts.tolist()
         elif y.dtype.kind not in "buif":
             raise ValueError(f"{file}: expected targets that are numbers or texts, got {y.dtype}")
         y = y.astype(np.float64)
-    return Table(X, y, None, labels, "", {}, [found.said] if found.said else [])
+    return Table(X, y, None, labels, "", {}, list(found.notes))
 
 
 def _chosen(

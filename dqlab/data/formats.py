@@ -1,7 +1,7 @@
-"""Data files other than text tables: LIBSVM, Matrix Market, NumPy's npz and npy, and Parquet."""
+"""Detection of a data file's format, and the readers of NumPy's npz and npy and of Parquet."""
 
+import errno
 import io
-import re
 import zipfile
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -10,24 +10,12 @@ import numpy as np
 
 from ..tables.encodings import as_utf8
 from ..tables.files import content
-from .readers import sparse
+from . import idx, libsvm, matrix_market
+from .arrays import Arrays
+from .matrix_market import parse as matrix  # noqa: F401  (a name that was released here)
 
 _FEATURES = ("X", "A", "x", "a", "data", "features")
 _TARGETS = ("y", "b", "target", "targets", "labels", "label")
-# A line of LIBSVM: a label, pairs of a column and a number, a remark.
-_NUMBER = rb"[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|[-+]?(?:nan|inf)"
-_LINE = re.compile(
-    rb"\s*(?:(?:" + _NUMBER + rb")(?:\s+qid:\d+)?(?:\s+\d+:(?:" + _NUMBER + rb"))*\s*)?(?:#.*)?", flags=re.IGNORECASE
-)
-_PAIR = re.compile(rb"\s\d+:[-+.\d]")
-
-
-class Arrays(NamedTuple):
-    """Features, and targets or None."""
-
-    X: Any
-    y: Any
-    said: str = ""
 
 
 class Text(NamedTuple):
@@ -37,8 +25,32 @@ class Text(NamedTuple):
     codec: str
 
 
-def read(path: Path, largest: int, target: str | int | None) -> Any:
+def read(
+    path: Path,
+    largest: int,
+    target: str | int | None,
+    index_base: int | None = None,
+    n_features: int | None = None,
+    positive: str | float | None = None,
+) -> Any:
     """The content of a file: Arrays, a pandas.DataFrame, or Text."""
+    found = _read_binary_or_text(path, largest, target)
+    if isinstance(found, Text) and libsvm.is_libsvm(found.data):
+        if target is not None:
+            raise ValueError(
+                f"target: {path.name} is a LIBSVM file, with the labels at the beginning of its lines; leave target out"
+            )
+        return libsvm.read(found.data, path.name, index_base, n_features, positive)
+    for option, value in (("index_base", index_base), ("n_features", n_features)):
+        if value is not None:
+            raise ValueError(f"{option}: applies to LIBSVM files only, and {path.name} is not one; leave it out")
+    return found
+
+
+def _read_binary_or_text(path: Path, largest: int, target: str | int | None) -> Any:
+    """The content of a file whose first bytes tell its format; Text for any other."""
+    if path.is_dir():
+        return _read_partitions(path, largest)
     with path.open("rb") as file:
         start = file.read(8)
         if start.startswith(b"PK\x03\x04") and _holds_arrays(file):
@@ -47,13 +59,17 @@ def read(path: Path, largest: int, target: str | int | None) -> Any:
     if data.startswith(b"\x93NUMPY"):
         return Arrays(_array(io.BytesIO(data), path.name), None)
     if data.startswith(b"PAR1"):
-        return _parquet(data, path.name)
+        return _parquet(io.BytesIO(data), path.name)
+    if data[257:263] in (b"ustar\0", b"ustar "):
+        return matrix_market.read_archive(data, path.name, target)
+    if idx.is_idx(data):
+        return idx.read(data, path, largest, target)
     data, codec = as_utf8(data, path.name)
     if b"\r" in data and b"\n" not in data:
         data = data.replace(b"\r", b"\n")
     if data[:20].lower().startswith(b"%%matrixmarket"):
-        return _matrix_market(data, path, largest, target)
-    return _svmlight(data, path.name, target) if _is_svmlight(data) else Text(data, codec)
+        return matrix_market.read(data, path, largest, target)
+    return Text(data, codec)
 
 
 def _holds_arrays(file: Any) -> bool:
@@ -109,86 +125,25 @@ def _array(file: io.BytesIO, name: str) -> np.ndarray:
         raise ValueError(f"{name}: expected an array of numbers, as numpy.save writes it ({error})") from None
 
 
-def _parquet(data: bytes, name: str) -> Any:
+def _parquet(source: io.BytesIO | Path, name: str) -> Any:
     import pandas as pd
 
     try:
-        return pd.read_parquet(io.BytesIO(data))
+        return pd.read_parquet(source)
     except ImportError:
         raise ValueError(f"{name}: pandas reads Parquet with the package pyarrow: pip install pyarrow") from None
     except Exception as error:  # pyarrow and fastparquet have classes of their own
         raise ValueError(f"{name}: the Parquet file cannot be read ({error})") from None
 
 
-def _matrix_market(data: bytes, path: Path, largest: int, target: str | int | None) -> Arrays:
-    if isinstance(target, int):
-        raise ValueError(
-            f"target: expected the path of the file with the right-hand side of {path.name}, got {target!r}"
-        )
-    X = matrix(data, path.name)
-    beside = path.with_name(f"{path.name.split('.')[0]}_b.mtx")  # where the SuiteSparse Matrix Collection has it
-    right = Path(target) if target is not None else beside if beside.is_file() else None
-    if right is None:
-        return Arrays(X, None)
-    y = matrix(content(right, largest), right.name)
-    y = y.toarray() if hasattr(y, "toarray") else y
-    if 1 not in y.shape:
-        raise ValueError(f"{right.name}: expected a right-hand side of one column, got shape {y.shape}")
-    return Arrays(X, y.ravel(), f"with the right-hand side of {right.name}")
-
-
-def matrix(data: bytes, name: str) -> Any:
-    """A matrix in Matrix Market's format: sparse, or an array where the file holds every entry.
-
-    Examples
-    --------
-    >>> from dqlab.data.formats import matrix
-    >>> matrix(b"%%MatrixMarket matrix coordinate real general\\n2 2 1\\n2 1 0.5\\n", "a.mtx").toarray().tolist()
-    [[0.0, 0.0], [0.5, 0.0]]
-    """
-    from scipy.io import mminfo, mmread
-
-    try:
-        rows, columns, entries, kind, field, _ = mminfo(io.BytesIO(data))
-        if entries > len(data) or max(rows, columns) > 10**7 + len(data):
-            raise ValueError(f"{rows} rows, {columns} columns and {entries} entries cannot be in {len(data)} bytes")
-        if field == "complex":
-            raise ValueError("its entries are complex")
-        found = mmread(io.BytesIO(data))
-    except (ValueError, OverflowError, TypeError, IndexError, MemoryError) as error:
-        raise ValueError(f"{name}: expected a matrix of real numbers in Matrix Market's format ({error})") from None
-    return found if kind == "array" else sparse(found)
-
-
-def _is_svmlight(data: bytes) -> bool:
-    """Whether the first lines are labels with pairs of a column and a number."""
-    lines = data[: 2**16].splitlines()[:50]
-    lines = lines if len(data) <= 2**16 or len(lines) < 2 else lines[:-1]
-    return any(_PAIR.search(line.split(b"#")[0]) for line in lines) and all(map(_LINE.fullmatch, lines[:1]))
-
-
-def _svmlight(data: bytes, name: str, target: str | int | None) -> Arrays:
-    from sklearn.datasets import load_svmlight_file
-
-    if target is not None:
-        raise ValueError(
-            f"target: {name} is a LIBSVM file, with the labels at the beginning of its lines; leave target out"
-        )
-    try:
-        X, y = load_svmlight_file(io.BytesIO(data))
-    except (ValueError, OverflowError, MemoryError) as error:
-        lines = data.split(b"\n")
-        at = next((i for i, line in enumerate(lines) if not _is_line(line)), None)
-        where = "" if at is None else f", line {at + 1}: {lines[at][:40].decode(errors='replace')!r}"
-        raise ValueError(
-            f"{name}{where}: expected a label and pairs in rising order, such as '1 3:0.5 7:2' ({str(error)[:200]})"
-        ) from None
-    return Arrays(sparse(X), y)
-
-
-def _is_line(line: bytes) -> bool:
-    """Whether LIBSVM could have written it."""
-    if not _LINE.fullmatch(line):
-        return False
-    places = [int(pair.split(b":")[0]) for pair in line.split(b"#")[0].split()[1:] if not pair.startswith(b"qid:")]
-    return all(i < j for i, j in zip([-1, *places], [*places, 2**31], strict=True))
+def _read_partitions(folder: Path, largest: int) -> Any:
+    """A folder of Parquet files as one table; subfolders such as year=2024 become columns."""
+    parts = [part for pattern in ("*", "*=*/**/*") for part in folder.glob(pattern) if part.is_file()]
+    if not any(part.suffix in (".parquet", ".parq", ".pq") for part in parts):
+        reason = "expected a file, or a folder of .parquet files, got another folder"
+        raise IsADirectoryError(errno.EISDIR, reason, str(folder))
+    if sum(part.stat().st_size for part in parts) > largest:
+        raise ValueError(f"{folder.name}: expected at most {largest / 1e6:,.0f} MB, got more")
+    frame = _parquet(folder, folder.name)
+    keys = frame.select_dtypes("category")  # pandas makes partition keys categorical, also numeric ones
+    return frame.astype({name: np.float64 for name in keys if keys[name].cat.categories.dtype.kind in "iuf"})

@@ -4,6 +4,8 @@ from collections.abc import Sequence
 
 import numpy as np
 
+from ..tables.cells import is_boolean, number
+
 # Unambiguous pairs; the second label becomes +1.
 _PAIRS = [("0", "1"), ("1", "2"), ("n", "y"), ("neg", "pos"), ("negative", "positive")]
 MOST = 1000  # classes
@@ -30,19 +32,25 @@ def of_numbers(y: np.ndarray, positive: float | str | None = None) -> tuple[np.n
     few = np.unique(y[:1000])
     found = np.unique(y) if len(few) < 100 or positive is not None else few
     if positive is not None:
-        try:
-            wanted = float(positive)
-        except (TypeError, ValueError):
-            wanted = np.nan
-        if wanted not in found:
-            raise ValueError(
-                f"positive: expected one of the labels {_some([f'{one:g}' for one in found])}, got {positive!r}"
-            )
+        wanted = find_label(found, positive)
         return np.where(y == wanted, 1.0, -1.0), f"the label {wanted:g} as +1, others as -1"
     names = tuple(f"{one:g}" for one in found[:3])
     if names in _PAIRS:
         return np.where(y == found[1], 1.0, -1.0), f"the labels {names[0]} and {names[1]} as -1 and +1"
     return y, ""
+
+
+def find_label(found: np.ndarray, positive: float | str) -> float:
+    """`positive` as a number, which must be among the labels `found`."""
+    try:
+        wanted = float(positive)
+    except (TypeError, ValueError):
+        wanted = np.nan
+    if wanted not in found:
+        raise ValueError(
+            f"positive: expected one of the labels {_some([f'{one:g}' for one in found])}, got {positive!r}"
+        )
+    return wanted
 
 
 def of_texts(texts: Sequence[str], places: np.ndarray, positive: float | str | None = None) -> tuple[np.ndarray, str]:
@@ -77,6 +85,8 @@ def of_texts(texts: Sequence[str], places: np.ndarray, positive: float | str | N
     rank = np.empty(len(texts))
     rank[used[order]] = np.arange(len(names))
     y, names = rank[places], [names[i] for i in order]
+    if any(map(is_boolean, names)) and all(number(name) in (0, 1) for name in names):
+        return _convert_booleans(names, y.astype(np.int64), positive)
     if positive is not None:
         if positive not in names:
             raise ValueError(f"positive: expected one of the labels {_some(names)}, got {positive!r}")
@@ -92,6 +102,20 @@ def of_texts(texts: Sequence[str], places: np.ndarray, positive: float | str | N
             )
         return 2 * y - 1, f"the labels {names[0]} and {names[1]} as -1 and +1"
     return y, f"the classes {_some(names)} as 0 to {len(names) - 1}"
+
+
+def _convert_booleans(names: list[str], indices: np.ndarray, positive: float | str | None) -> tuple[np.ndarray, str]:
+    """Labels such as no and yes, in any spelling, as -1 and +1; the note names them as the file does."""
+    values = np.array([number(name) for name in names])
+    spelled = {value: _some([name for name in names if number(name) == value]).replace(", ", "/") for value in values}
+    if positive is None and len(spelled) == 1:
+        return 2 * values[indices] - 1, f"the label {spelled[values[0]]} as {2 * values[0] - 1:+g} in every row"
+    if positive is None:
+        return 2 * values[indices] - 1, f"the labels {spelled[0]} and {spelled[1]} as -1 and +1"
+    wanted = number(str(positive))
+    if wanted not in spelled:
+        raise ValueError(f"positive: expected one of the labels {_some(names)}, got {positive!r}")
+    return np.where(values[indices] == wanted, 1.0, -1.0), f"the label {spelled[wanted]} as +1, others as -1"
 
 
 def _some(names: Sequence[str]) -> str:

@@ -1,4 +1,4 @@
-"""Reading your own files: tables, LIBSVM, Matrix Market, npz and Parquet, into the same object as the papers' data sets."""
+"""Reading your own files (tables, LIBSVM, Matrix Market, IDX, npz, Parquet) into a `Dataset`."""
 
 import sys
 from collections.abc import Iterable
@@ -6,6 +6,7 @@ from pathlib import Path
 
 import numpy as np
 
+from .. import _checks
 from . import chosen, formats, labels
 from .sets import Dataset
 
@@ -21,25 +22,36 @@ def read(
     missing: str = "raise",
     separator: str | None = None,
     decimal: str | None = None,
+    index_base: int | None = None,
+    n_features: int | None = None,
 ) -> Dataset:
     """Read your own data file into the object that :func:`load` returns for the papers' data sets.
 
     Parameters
     ----------
     path : path-like
-        A table as text (CSV, TSV and the like), LIBSVM, Matrix Market, npz or Parquet, of up to 1 GB; text may be compressed by gzip,
-        bzip2, xz or zip. The content of the file decides, not its name.
+        A table as text (CSV, TSV and the like), LIBSVM, Matrix Market, a .tar.gz of the SuiteSparse Matrix Collection,
+        IDX (as MNIST), npz, Parquet or a folder of Parquet files, of up to 1 GB. Text and IDX may be compressed by
+        gzip, bzip2, xz or zip. The content of a file decides, not its name. Fortran's ``3.5D+02`` is read as 350.
     target : str or int, optional
-        The column to be explained, by its name or its number (0 is the first, -1 the last); all others are features. Of an npz file,
-        the name of its array; of a Matrix Market file, the path of the one with the right-hand side. LIBSVM files contain it.
+        The column to be explained, by its name or its number (0 is the first, -1 the last); all others are features.
+        Of an npz file, the name of its array. Of a Matrix Market or IDX file, the path of the file with the right-hand
+        side or the labels; by default ``NAME_b.mtx``, or the labels named as in MNIST, if they lie beside it. If
+        ``NAME_b.mtx`` has several columns, the number of one. LIBSVM files contain their labels.
     drop : sequence of str or int
         Columns to leave out.
     positive : str or float, optional
         The label that becomes +1; all others become -1. Without it 0 and 1, 1 and 2, no and yes, false and true become -1 and +1.
+        A multi-label LIBSVM file needs it: the rows that have this label become +1.
     missing : {"raise", "drop"}
         What to do with rows that have missing values.
     separator, decimal : str, optional
         The separator between cells and the decimal sign, if the file leaves them open.
+    index_base : {0, 1}, optional
+        The index of the first feature in a LIBSVM file. By default 0 if that index occurs, and otherwise 1.
+    n_features : int, optional
+        The number of features of a LIBSVM file; by default the largest index decides. Give a test file the `index_base`
+        and `n_features` of its training file, so that their columns agree. Query ids (``qid``) are left out.
 
     Returns
     -------
@@ -66,7 +78,11 @@ def read(
     path = Path(path)
     _check(missing, separator, decimal)
     drop = (drop,) if isinstance(drop, (str, int)) else tuple(drop)
-    found = formats.read(path, LARGEST, target)
+    if index_base is not None:
+        index_base = _checks.choice(_checks.integer(index_base, "index_base", 0), "index_base", (0, 1))
+    if n_features is not None:
+        n_features = _checks.integer(n_features, "n_features", 1)
+    found = formats.read(path, LARGEST, target, index_base, n_features, positive)
     if isinstance(found, formats.Text):
         table = chosen.of_text(found, path.name, target, drop, separator, decimal)
     elif isinstance(found, formats.Arrays):

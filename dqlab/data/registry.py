@@ -27,7 +27,7 @@ class Entry(NamedTuple):
 _SPARSE_ADDRESS = "https://sparse.tamu.edu/MM/HB/{}.tar.gz"
 _LIBSVM_ADDRESS = "https://www.csie.ntu.edu.tw/~cjlin/libsvmtools/datasets/"
 
-_SPARSE = [  # name, shape, file here, its sha256, sha256 of the published archive, whether there is a right-hand side
+_SPARSE = [  # name, shape, file here, its sha256, sha256 of the published archive, whether a right-hand side is read
     # fmt: off
     (
         "ash219",
@@ -75,7 +75,7 @@ _SPARSE = [  # name, shape, file here, its sha256, sha256 of the published archi
         "illc1850.npz",
         "936c72183c47058802acf3035b5dc76dc3d9c106a46c76dd8e1c2302abbc0d10",
         "31f09a2fa8e5842985f50b7ef2767bd7c05b56cda300272d2068ceb8fbaef612",
-        False,
+        False,  # the archive has one, the npz file does not, and both must give the same data set
     ),
     (
         "well1850",

@@ -15,7 +15,9 @@ class Dataset(NamedTuple):
     X : scipy.sparse.csr_matrix or numpy.ndarray
         One row per sample (or equation), one column per feature (or unknown); float64, and uint8 for images.
     y : numpy.ndarray or None
-        Targets, labels -1 and +1 of two classes, or classes 0, 1, ... of more; None where the collection has no right-hand side.
+        Targets, labels -1 and +1 of two classes, or classes 0, 1, ... of more; None for the ash matrices,
+        which have no right-hand side, and for illc1850, whose right-hand side is not loaded (:func:`read` finds it in
+        the collection's archive).
     source, citation, licence : str
     features : tuple or None
         The names of the columns, if known: words or measurements.
@@ -75,7 +77,8 @@ def names():
     -------
     pandas.DataFrame
         Index: the names. Columns: ``shape`` (None where it depends on the installed packages); ``where``, which is
-        "embedded", the path of the file, or "to download"; ``source``.
+        "embedded", the path of the file, "to download", or "no address" for a set that is not here and cannot be
+        downloaded; ``source``.
 
     Examples
     --------
@@ -88,10 +91,16 @@ def names():
     rows = []
     entries = registry.entries()
     for entry in entries.values():
-        found = files.find(entry)
-        where = "embedded" if entry.embedded else str(found[1]) if found else "to download"
-        rows.append((entry.shape, where, entry.source))
+        rows.append((entry.shape, _locate(entry), entry.source))
     return pd.DataFrame(rows, columns=["shape", "where", "source"], index=pd.Index(list(entries), name="name"))
+
+
+def _locate(entry: registry.Entry) -> str:
+    if entry.embedded:
+        return "embedded"
+    if found := files.find(entry):
+        return str(found[1])
+    return "to download" if entry.files[-1].url else "no address"
 
 
 def _entry(name):

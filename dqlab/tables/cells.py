@@ -10,9 +10,11 @@ MISSING = ("", "na", "n/a", "#n/a", "nan", "null", "none", "nil", "?", "-", ".")
 LONGEST = 1000  # characters of a number
 _WORDS = {"true": 1.0, "yes": 1.0, "false": 0.0, "no": 0.0}
 _SIGNS = str.maketrans("\u2212\u2010\u2011\u2013\u2019", "----'")
-_PLAIN = re.compile(r"[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?|[-+]?inf(inity)?")
+_PLAIN = re.compile(r"[-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?|[-+]?inf(inity)?")
+# Fortran's 3.5D+02. Without a decimal point or a sign, as in 3D2, it is more likely an identifier.
+_FORTRAN = re.compile(r"[-+]?((\d+\.\d*|\.\d+)d[-+]?|\d+d[-+])\d+")
 _GROUPED = {sign: re.compile(rf"[-+]?[1-9]\d{{0,2}}({re.escape(sign)}\d{{3}})+") for sign in ",.' "}
-_DECIMAL = {sign: re.compile(rf"[-+]?\d*{re.escape(sign)}\d*(e[-+]?\d+)?", flags=re.IGNORECASE) for sign in ",."}
+_DECIMAL = {sign: re.compile(rf"[-+]?\d*{re.escape(sign)}\d*([ed][-+]?\d+)?", flags=re.IGNORECASE) for sign in ",."}
 
 
 @functools.lru_cache(maxsize=2**16)
@@ -43,7 +45,20 @@ def number(cell: str, decimal: str = ".") -> float | None:
     if decimal != "." and "." in whole + rest:
         return None
     text = f"{whole}.{rest}" if sign else whole
-    return float(text) if len(text) < LONGEST and _PLAIN.fullmatch(text) else None
+    if len(text) < LONGEST and (_PLAIN.fullmatch(text) or _FORTRAN.fullmatch(text)):
+        return float(text.replace("d", "e"))
+    return None
+
+
+def is_boolean(cell: str) -> bool:
+    """Whether a cell is yes, no, true or false, which `number` reads as 1 and 0.
+
+    Examples
+    --------
+    >>> is_boolean("Yes"), is_boolean("1")
+    (True, False)
+    """
+    return cell.strip().casefold() in _WORDS
 
 
 def decimal_sign(cells: Iterable[str]) -> str | None:

@@ -11,14 +11,14 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from .cells import MISSING, decimal_sign, number
+from .cells import MISSING, decimal_sign, is_boolean, number
 from .layout import LINES, SPACES, Layout, spaced
 from .records import SEPARATORS, Record, is_empty, is_total, records
 
 PIECE = 2**22  # characters
 LONGEST = 2**22  # characters of a line
 WIDEST = 10**5  # columns
-_PLAIN = re.compile(r"[-+]?\d*\.?\d*([eE][-+]?\d+)?")
+_PLAIN = re.compile(r"[-+]?\d*(\.\d*)?([eE][-+]?\d+)?")
 _MISSING = sorted({way for word in MISSING for way in (word, word.upper(), word.title())} | {"NaN", "#N/A", "N/a"})
 _QUICK: dict[str, Any] = {"header": None, "index_col": False, "keep_default_na": False, "na_values": _MISSING}
 
@@ -292,6 +292,14 @@ def example(lines: list[str], layout: Layout, column: int) -> str:
     rows = _records("\n".join(lines[layout.first - 1 :]), layout.separator, layout.first)
     found = ((row.cells[column], row.line) for row in rows if len(row.cells) > column)
     return next((f"{cell[:40]!r} in line {line}" for cell, line in found if cell and number(cell) is None), "")
+
+
+def holds_booleans(lines: list[str], layout: Layout, column: int) -> bool:
+    """Whether a column has words such as yes and no in the first lines, and no numbers other than 0 and 1."""
+    rows = _records("\n".join(lines[layout.first - 1 :]), layout.separator, layout.first)
+    cells = [row.cells[column] for row in rows if len(row.cells) > column and not is_total(row.cells)]
+    numeric = [cell for cell in cells if (value := number(cell)) is not None and not np.isnan(value)]
+    return any(map(is_boolean, numeric)) and all(number(cell) in (0, 1) for cell in numeric)
 
 
 def _is_filled(line: str) -> bool:

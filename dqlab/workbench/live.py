@@ -109,6 +109,9 @@ class Workbench:
         self.problem = w.Dropdown(options=[*problems, FILE], description="Problem", **wide)
         self.upload = w.FileUpload(multiple=False, description="Choose the file")
         self.target = w.Text(placeholder="its name, or its number", description="Column to explain", **wide)
+        bases = {"guess it": None, "0": 0, "1": 1}
+        self.index_base = w.Dropdown(options=list(bases.items()), description="First index", **wide)
+        self.n_features = w.Text(placeholder="as many as the file has", description="Features", **wide)
         self.field = [
             w.Dropdown(options=[NOBODY, *methods], value=name, description=f"Method {place}", **wide)
             for place, name in enumerate(first, 1)
@@ -123,7 +126,7 @@ class Workbench:
         for name, (action, _) in buttons.items():
             self.buttons[name].on_click(lambda _, action=action: action())
         self._said, self._stage = w.HTML(), w.HTML()
-        own = w.VBox([self.upload, self.target])
+        own = w.VBox([self.upload, self.target, w.Label("For a LIBSVM file:"), self.index_base, self.n_features])
         own.layout.display = "none"
         self.problem.observe(
             lambda change: own.layout.set_trait("display", "" if change.new == FILE else "none"), "value"
@@ -178,9 +181,11 @@ class Workbench:
         path = Path("workbench-files", Path(name).name)
         path.parent.mkdir(exist_ok=True)
         path.write_bytes(content)
-        column = self.target.value.strip()
-        target = {"target": int(column) if column.lstrip("-").isdigit() else column} if column else {}
-        return {"kind": "LeastSquares", "file": str(path.resolve()), **target}
+        typed = {"target": self.target.value.strip(), "n_features": self.n_features.value.strip()}
+        options = {key: int(text) if text.lstrip("-").isdigit() else text for key, text in typed.items() if text}
+        if self.index_base.value is not None:
+            options["index_base"] = self.index_base.value
+        return {"kind": "LeastSquares", "file": str(path.resolve()), **options}
 
     def _work(self) -> None:
         try:
