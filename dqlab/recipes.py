@@ -6,7 +6,9 @@ import difflib
 import functools
 import inspect
 import re
+import warnings
 from collections.abc import Callable, Mapping, Sequence
+from numbers import Integral
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -46,6 +48,17 @@ OF_RUNS = ("x0", "ranges", "record", "link")  # options of `dqlab.run` for a cla
 WORDS = ("kind", "data", "file", "method", "quantizer")  # keys that recipes read themselves
 READING = tuple(name for name in inspect.signature(data.read).parameters if name != "path")
 
+# Numeric options whose signatures do not say so, by an annotation or a default.
+_INTEGERS = frozenset(
+    "batch bits block columns degree digits dim kept levels m most n nodes repeats rows sent size steps tensors "
+    "workers".split()
+)
+_REALS = frozenset(
+    "D L alpha bound centre clip covering_radius delta epsilon exponent fast gamma high kappa least lookahead low "
+    "mean minimiser momentum mu order p penalty points probability q radius rate ridge seconds share slow spacing "
+    "stepsize strength top trace x0".split()
+)
+
 
 class Unclear(ValueError):
     """An entry that cannot be understood.
@@ -78,7 +91,9 @@ def problem(entry: Mapping[str, Any], folder: Path | str = ".") -> Any:
     Parameters
     ----------
     entry : mapping
-        ``kind`` and its options; with ``data``, the name of a data set, or ``file``, the path of one's own.
+        ``kind`` and its options; with ``data``, the name of a data set, or ``file``, the path of one's own and the
+        options of `dqlab.data.read`. If ``nodes`` does not divide the number of rows, the last rows are dropped, with
+        a warning.
     folder : path-like
         The folder that relative paths start from.
 
@@ -112,8 +127,22 @@ def problem(entry: Mapping[str, Any], folder: Path | str = ".") -> Any:
             raise Unclear((*place, "file"), "no column to explain; say which it is, such as target = 'price'")
     else:
         found = told(lambda: data.load(options.pop("data")), (*place, "data"))
-    first, second, *_ = inspect.signature(OF_DATA[kind]).parameters
+    first, second, *others = inspect.signature(OF_DATA[kind]).parameters
+    if "nodes" in others:
+        found = _drop_remainder(found, next((value for key, value in options.items() if plain(key) == "nodes"), None))
     return made(OF_DATA[kind], options, place, {first: found.X, second: found.y})
+
+
+def _drop_remainder(found: data.Dataset, nodes: Any) -> data.Dataset:
+    """The data without the last rows that keep `nodes` from dividing their number; a file cannot slice them itself."""
+    rows = found.X.shape[0]
+    # The problem itself refuses an invalid number of nodes, and data without targets.
+    if found.y is None or not isinstance(nodes, Integral) or not 0 < int(nodes) < rows or not rows % int(nodes):
+        return found
+    each, extra = divmod(rows, int(nodes))
+    note = f"{found.name}: dropped the last {extra} of {rows} rows, so that each of {nodes} nodes gets {each}"
+    warnings.warn(note, stacklevel=3)
+    return found._replace(X=found.X[:-extra], y=found.y[:-extra])
 
 
 def method(
@@ -152,6 +181,7 @@ def method(
     elif quantizer is not None:
         quantizer = part(quantizer, (*place, "quantizer"), QUANTIZERS, known)
     if isinstance(chosen, type):
+        _refuse_text(options.get("x0"), inspect.Parameter("x0", inspect.Parameter.KEYWORD_ONLY), (*place, "x0"))
         of_run = {key: built(options.pop(key), key, place, known) for key in OF_RUNS if key in options}
         return made(chosen, options, place, known), quantizer, of_run
     over = [key for key in QUANTIZER if key in inspect.signature(chosen).parameters]
@@ -202,12 +232,36 @@ def checked(
             listed = [name for name in free if name not in known]
             all_of_them = f"It takes {', '.join(listed)}" if listed else "It takes none"
             raise Unclear((*place, key), f"{name_of} has no such option{near(key, listed) or '.'} {all_of_them}")
+        _refuse_text(value, takes[name], (*place, key))
         found[name] = built(value, name, place, known)
     missing = [name for name in free if takes[name].default is inspect.Parameter.empty and name not in found]
     missing = [name for name in missing if name not in known]
     if missing:
         raise Unclear(place, f"{name_of} needs {' and '.join(missing)}")
     return found
+
+
+def _refuse_text(value: Any, parameter: inspect.Parameter, place: Sequence[str]) -> None:
+    """Refuse text for a numeric or Boolean option: "0.1" would reach the compiler, and "false" would count as true."""
+    if isinstance(value, (list, tuple)):
+        for element in value:
+            _refuse_text(element, parameter, place)
+    elif isinstance(value, str) and (expected := _describe_type(parameter)):
+        hint = "; write it without quotes" if re.fullmatch(r"[-+.\d][-+.\d_eE]*|inf|true|false", value) else ""
+        raise Unclear(place, f"expected {expected}, got {value!r}{hint}")
+
+
+def _describe_type(parameter: inspect.Parameter) -> str:
+    """What a numeric or Boolean parameter takes, for a message; "" for any other parameter."""
+    annotation = getattr(parameter.annotation, "__forward_arg__", parameter.annotation)  # NamedTuple wraps strings
+    types = {getattr(annotation, "__name__", str(annotation)), type(parameter.default).__name__}
+    if "str" in types:
+        return ""
+    if "bool" in types:
+        return "true or false"
+    if "float" in types or parameter.name in _REALS:
+        return "a number"
+    return "an integer" if "int" in types or parameter.name in _INTEGERS else ""
 
 
 def built(value: Any, name: str, place: Sequence[str], known: Mapping[str, Any]) -> Any:

@@ -188,6 +188,11 @@ def test_files_are_read_as_people_bring_them(race, change):
         ("levels = 16", "levels = 'x'", "line 12: methods.4 bits.quantizer.levels: expected an integer"),
         ("TopK", "TopC", "line 16: methods.EF21.quantizer.kind: unknown 'TopC'; did you mean 'TopK'"),
         ("stepsize = 0.05", "stepsize = 0.05\nseed = 3", "line 16: methods.EF21.seed"),
+        ("0.05", "'0.1'", "line 15: methods.EF21.stepsize: expected a number, got '0.1'; write it without quotes"),
+        ("0.05", "'theory'", "line 15: methods.EF21.stepsize: expected a number, got 'theory'"),
+        ("0.05", "0.05\nx0 = ['0', '0']", "line 16: methods.EF21.x0: expected a number, got '0'"),
+        ("0.05", "0.05\nlink = { up = '1e6' }", "line 16: methods.EF21.link.up: expected a number, got '1e6'"),
+        ('"TopK", kept = 2', '"SplitLq", q = 4, sharp = "false"', "sharp: expected true or false, got 'false'"),
         ("stepsize = 0.05", "", "line 14: methods.EF21: EF21 needs stepsize"),
     ],
 )  # fmt: skip
@@ -210,6 +215,18 @@ def test_a_file_of_data_of_ones_own_lies_beside_the_experiment(race, monkeypatch
     assert recipes.problem(experiment.problem).dim == 3
     compared = experiment.run(progress=False)
     assert compared.table().left.iloc[0] < 0.1 and str(race.with_name("own.csv")) in compared.toml()
+
+
+def test_rows_that_do_not_divide_among_the_nodes_are_dropped_with_a_note(race):
+    race.with_name("own.svm").write_text("".join(f"{(-1) ** i} 1:{i % 5 + 1} 2:{i % 3 + 1}\n" for i in range(43)))
+    problem = (
+        "kind = 'DecentralisedLogistic'\nfile = 'own.svm'\nnodes = 20\nstrength = 0.1\nindex_base = 0\nn_features = 4"
+    )
+    race.write_text(f"budget = 2\nunit = 'steps'\ntrials = 1\n[problem]\n{problem}\n[methods.gd]\n")
+    assert said("run", race).count("own: dropped the last 3 of 43 rows, so that each of 20 nodes gets 2") == 1
+    with pytest.warns(UserWarning, match="dropped the last 3"):
+        built = recipes.problem(tomllib.loads(problem))
+    assert (built.dim, built.samples) == (4, 2)
 
 
 def test_step_sizes_are_tuned_for_methods_that_name_none(race):

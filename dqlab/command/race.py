@@ -28,6 +28,10 @@ Example of a file:
 Above the first [table] can also stand unit = "steps" or "seconds", accuracy = 0.01, seed = 1, and stepsizes = [0.01, 0.1], which every method
 tries before it runs with its best.
 
+With file = ..., [problem] also takes the options of dqlab.data.read, such as target = "price", or index_base = 1 and
+n_features = 123 for a LIBSVM file. If nodes = 20 does not divide the number of rows, the last rows are dropped, and a
+note says how many.
+
 \b
   dqlab run experiment.toml --out results
   dqlab run experiment.toml --out results --resume
@@ -127,10 +131,7 @@ def connected(address: str | None) -> Iterator[str | None]:
     except (OSError, ValueError) as error:  # a TimeoutError is an OSError
         raise Refused(f"--cluster: no scheduler answers at {address}: {error}") from None
     with client:
-        try:
-            yield "dask"
-        except TimeoutError:  # of the first task, which leaves an adaptive cluster time to start workers
-            raise Refused(f"--cluster: no worker answers at {address}; start some: dask worker {address}") from None
+        yield "dask"
 
 
 @contextmanager
