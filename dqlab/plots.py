@@ -238,20 +238,13 @@ def _curve(label: str, curve: Any, against: str, rate: np.ndarray | None = None)
     return x, y
 
 
-_RAISED = str.maketrans("-0123456789", "⁻⁰¹²³⁴⁵⁶⁷⁸⁹")
-
-
-def _power(value: float, position: Any = None) -> str:
-    exponent = round(np.log10(value)) if value > 0 else 0
-    return "1" if exponent == 0 else f"10{str(exponent).translate(_RAISED)}"
-
-
 def _plain_ticks(axes: Axes, against: str) -> None:
-    from matplotlib.ticker import EngFormatter, LogLocator, NullFormatter
+    from matplotlib.ticker import EngFormatter
 
-    axes.yaxis.set_major_locator(LogLocator(10, numticks=7))
-    axes.yaxis.set_minor_formatter(NullFormatter())
-    axes.yaxis.set_major_formatter(_power)
+    from ._ticks import SpacedTicks, label_log_axis
+
+    label_log_axis(axes.yaxis)
+    axes.xaxis.set_major_locator(SpacedTicks())
     if against == "bits":
         axes.xaxis.set_major_formatter(EngFormatter(sep="\N{NO-BREAK SPACE}"))
 
