@@ -19,8 +19,8 @@ SMALLEST, LARGEST = 11 / LETTERS, 1.25
 GROUND = "var(--pst-color-background,var(--jp-layout-color0,var(--vscode-editor-background,transparent)))"
 """White: the ground of a book page, of JupyterLab or of VS Code, and nothing elsewhere."""
 
-_NUMBER = re.compile(r"-?\d+\.\d+(?:e-?\d+)?")
-_TOKEN = re.compile(r"[MLQCZz]|-?(?:\d+\.?\d*|\.\d+)(?:e-?\d+)?")
+_NUMBER = re.compile(r"-?(?<!\d)\d+\.\d+(?:e-?\d+)?")
+_TOKEN = re.compile(r"[MLQCZz]|-?(?:\d+(?:\.\d*)?|\.\d+)(?:e-?\d+)?")
 _POINTS = {"M": 1, "L": 1, "Q": 2, "C": 3}
 _REFERENCE = re.compile(r"#([\w.-]+)")
 
@@ -133,7 +133,7 @@ def _shrink(element: ElementTree.Element, places: int, inside: bool = False) -> 
         elif name in {"x", "y", "width", "height", "points"}:
             element.set(name, _NUMBER.sub(lambda match: _short(float(match[0]), 2), value))
         elif name == "style":
-            element.set(name, re.sub(r"\d+\.\d{4,}", lambda match: _short(float(match[0]), 3), value))
+            element.set(name, re.sub(r"(?<!\d)\d+\.\d{4,}", lambda match: _short(float(match[0]), 3), value))
     if element.attrib.get("transform") == "":
         del element.attrib["transform"]
     if element.tag == "text" and len(element):

@@ -190,8 +190,8 @@ def line_of(text: str, place: Sequence[str]) -> int | None:
         if match := re.match(r"\s*\[([^\[\]]+)\]\s*(#.*)?$", written):
             header = keys(match[1])
             found = header
-        elif match := re.match(r"\s*((?:\"[^\"]*\"|'[^']*'|[\w.\s-])+?)\s*=", written):
-            found = (*header, *keys(match[1]))
+        elif match := re.match(r"((?:\"[^\"]*\"|'[^']*'|[\w.\s-])+)=", written):
+            found = (*header, *keys(match[1].strip()))
         else:
             continue
         same = 0

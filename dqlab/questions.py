@@ -116,4 +116,4 @@ def _safe(text: str) -> str:
 
 
 def _plain(text: str) -> str:
-    return html.unescape(re.sub(r"</?[a-zA-Z][^>]*>", "", text))
+    return html.unescape(re.sub(r"</?[a-zA-Z][^<>]*>", "", text))

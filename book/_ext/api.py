@@ -185,7 +185,7 @@ def linked(code):
     """Code; where it names something that the reference explains, a link to it."""
     literal = nodes.literal(text=code)
     place = names.places().get(code)
-    if place is None and re.fullmatch(r"\w*[A-Z_]\w*|[a-z]\w*\.\w+", code):  # `rate` and `points` are arguments
+    if place is None and re.fullmatch(r"[^\WA-Z_]*[A-Z_]\w*|[a-z]\w*\.\w+", code):  # `rate` and `points` are arguments
         place = names.by_short_name().get(code.rpartition(".")[2])
     if place is None:
         return literal

@@ -26,7 +26,7 @@ def seeds(notebook: NotebookNode) -> list[int]:
         if cell.cell_type != "code":
             continue
         try:
-            tree = ast.parse(re.sub(r"^\s*[%!].*$", "pass", cell.source, flags=re.MULTILINE))
+            tree = ast.parse(re.sub(r"^[ \t]*[%!].*$", "pass", cell.source, flags=re.MULTILINE))
         except SyntaxError:  # a cell that shows an error on purpose
             continue
         for call in (node for node in ast.walk(tree) if isinstance(node, ast.Call)):

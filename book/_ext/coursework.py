@@ -30,7 +30,7 @@ def points(cells):
     tested = by_hand = 0
     for cell in cells:
         if re.fullmatch(r"q\w+-text", cell.id):
-            value = float(re.search(r"(\d+(?:\.\d+)?) points?", cell.source)[1])
+            value = float(re.search(r"(?<!\d)(\d+(?:\.\d+)?) points?", cell.source)[1])
             tested += value * (cell.id.removesuffix("-text") in checked)
             by_hand += value * (cell.id.removesuffix("-text") not in checked)
     return tested, by_hand
@@ -39,7 +39,7 @@ def points(cells):
 def hours(text):
     """What the opening says after **It takes** or **Time**, up to the first punctuation."""
     found = re.search(
-        r"\*\*(?:It takes|Time)[^*]*\*\*[.:]?\s*(?:about )?([^:;,.(\n]*hours?)", text, flags=re.IGNORECASE
+        r"\*\*(?:It takes|Time)[^*]*\*\*[.:]?\s*+(?:about )?([^:;,.(\n]*hours?)", text, flags=re.IGNORECASE
     )
     return found[1].strip().lower() if found else ""
 

@@ -12,8 +12,8 @@ from bs4 import BeautifulSoup, Tag
 from myst_nb.core.variables import format_plain_text
 
 FENCED = re.compile(r"^(```.*?^```[ \t]*$)", re.DOTALL | re.MULTILINE)
-DIRECTIVE = re.compile(r"(:{3,})\{([\w:-]+)\} *(.*)")
-OPTION = re.compile(r":([\w-]+): *(.*)")
+DIRECTIVE = re.compile(r"(:{3,})\{([\w:-]+)\} *+(.*)")
+OPTION = re.compile(r":([\w-]+): *+(.*)")
 TARGET = re.compile(r"^\([\w-]+\)=\n", re.MULTILINE)
 ROLE = re.compile(r"\{([\w:]+)\}`([^`]+)`")
 LINK = re.compile(r"\]\((?!\w+:|#)([^)\s]+?)\.(?:ipynb|md)(#[^)\s]*)?\)")
@@ -138,7 +138,7 @@ class Page:
         if kind.startswith("cite"):
             citation = next(self.citations, None)
             return self.linked(citation) if citation else found[0]
-        words, label = re.fullmatch(r"(?:(.*?)\s*<)?([^<>]+)>?", content, re.DOTALL).groups()  # type: ignore[union-attr]
+        words, label = re.fullmatch(r"(?:(.*\S|)\s*+<)?([^<>]+)>?", content, re.DOTALL).groups()  # type: ignore[union-attr]
         reference = self.references.get(f"equation-{label}" if kind == "eq" else label)
         if reference is None:
             return found[0]

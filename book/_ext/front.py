@@ -46,7 +46,7 @@ def describe(app: Sphinx, pagename: str, templatename: str, context: dict[str, A
     """Say in a page's head what it is about."""
     if doctree is None:
         return
-    title = escape(unescape(re.sub(r"<[^>]+>", "", context.get("title", ""))))
+    title = escape(unescape(re.sub(r"<[^<>]+>", "", context.get("title", ""))))
     lines = [f'<meta property="og:title" content="{title}" />', '<meta property="og:type" content="article" />']
     if words := escape(description(doctree)):
         lines += [
