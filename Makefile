@@ -55,7 +55,7 @@ check: $(TEST) ## for every day: style, types, and the tests nearest to what has
 
 kernels: $(TEST) ## the contracts with kernels uncompiled (NumPy then checks every bound), and messages with bounds checked in compiled code
 	NUMBA_DISABLE_JIT=1 $(BIN)/python -m pytest -q -n $(WORKERS) -k 'not far_below and not second_moments' tests/test_contract_quantizers.py tests/test_contract_algorithms.py tests/test_contract_oracles.py tests/test_bits.py
-	NUMBA_BOUNDSCHECK=1 NUMBA_OPT=0 NUMBA_CACHE_DIR=_build/boundscheck $(BIN)/python -m pytest -q -n $(WORKERS) --dist loadfile -k 'test_bits or exact_and_reversible' tests/test_contract_quantizers.py tests/test_bits.py
+	NUMBA_BOUNDSCHECK=1 NUMBA_OPT=0 NUMBA_CACHE_DIR=_build/boundscheck $(BIN)/python -m pytest -q -n $(WORKERS) --dist loadfile -k 'test_bits.py or exact_and_reversible or compiled_runs' tests/test_contract_quantizers.py tests/test_bits.py tests/test_accounting.py
 
 types: $(TEST) ## mypy on every source file that is younger than the list in pyproject.toml
 	$(BIN)/mypy
@@ -86,9 +86,9 @@ bench: $(TEST) ## measure the speed that the benchmarks promise
 assignments: $(GRADE) ## students' notebooks, graders, solutions and handouts from the masters (TERM=2027: a new edition)
 	@$(BIN)/python -m dqlab.grading.assignments $(NAMES) $(if $(filter command,$(origin TERM)),--term "$(TERM)")
 
-grade: $(GRADE) ## grade a folder: SUBMISSIONS=dir OUT=dir [ASSIGNMENT=name] [ROSTER=csv] [TIME=120] [MEMORY=4] [JOBS=2]
+grade: $(GRADE) ## grade a folder: SUBMISSIONS=dir OUT=dir [ASSIGNMENT=name] [ROSTER=csv] [DUE=time] [TIME=120] [MEMORY=4] [JOBS=2]
 	@test -n "$(SUBMISSIONS)" -a -n "$(OUT)" || { echo "Say what to grade and where to: make grade SUBMISSIONS=dir OUT=dir [ASSIGNMENT=name] [ROSTER=csv]"; exit 2; }
-	@$(BIN)/python -m dqlab.grading.grade --submissions "$(SUBMISSIONS)" --out "$(OUT)" $(if $(ASSIGNMENT),--assignment "$(ASSIGNMENT)") $(if $(ROSTER),--roster "$(ROSTER)") $(if $(TIME),--time $(TIME)) $(if $(MEMORY),--memory $(MEMORY)) $(if $(JOBS),--jobs $(JOBS))
+	@$(BIN)/python -m dqlab.grading.grade --submissions "$(SUBMISSIONS)" --out "$(OUT)" $(if $(ASSIGNMENT),--assignment "$(ASSIGNMENT)") $(if $(ROSTER),--roster "$(ROSTER)") $(if $(TIME),--time $(TIME)) $(if $(MEMORY),--memory $(MEMORY)) $(if $(DUE),--due "$(DUE)") $(if $(JOBS),--jobs $(JOBS))
 
 leaderboard: $(GRADE) ## score the challenge: SUBMISSIONS=dir OUT=dir [SECRET_FILE=file] [JOBS=1]
 	@test -n "$(SUBMISSIONS)" -a -n "$(OUT)" || { echo "Say whom to score and where to: make leaderboard SUBMISSIONS=dir OUT=dir [SECRET_FILE=file]"; exit 2; }

@@ -182,10 +182,11 @@ def _start(cells, name, question):
 
 
 def _unmarked(text):
-    return re.sub(r"[ \t]*\([^()\n]*\)", "", text).strip()
+    return re.sub(r"(?<![ \t])[ \t]*\([^()\n]*\)", "", text).strip()
 
 
 def _said(source):
     """Whether an answer says anything."""
-    text = re.sub(r"<!--.*?-->", "", source, flags=re.DOTALL).strip()
+    # An unclosed comment stays; matching it too keeps the scan linear.
+    text = re.sub(r"<!--.*?-->|(<!--.*)", r"\1", source, flags=re.DOTALL).strip()
     return text not in ("", "...") and not text.startswith(("_Type your answer here", "grader.check("))

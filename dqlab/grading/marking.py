@@ -66,8 +66,8 @@ def _given(number, grade, mark, cells):
     }
 
 
-PLACED = re.compile(r'<img\b([^>]*?)\bsrc="picture-(\d+)"')
-LOST = re.compile(r'<img\b[^>]*?\bsrc="no-picture"[^>]*>')
+PLACED = re.compile(r'<img\b([^<>]*?)\bsrc="picture-(\d+)"')
+LOST = re.compile(r'<img\b[^<>]*?\bsrc="no-picture"[^<>]*>')
 
 
 def whole(cell):
