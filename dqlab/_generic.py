@@ -12,9 +12,11 @@ from contextvars import ContextVar
 
 import numba
 from numba import types
+from numba.core.errors import NumbaError
 from numba.extending import typeof_impl
 
 from ._jit import dispatch, features, wrappers
+from ._jit.errors import explain_failure
 from ._kernels import KernelCache
 
 _unchecked = ContextVar("dqlab_unchecked", default=False)
@@ -176,7 +178,10 @@ class Verb:
                 bound.apply_defaults()
                 args = bound.args
             return plain(self.kernel(args[0]))(*args, *self._defaults[len(args) :])
-        return self._stub(*args, **kwargs)
+        try:
+            return self._stub(*args, **kwargs)
+        except NumbaError as error:
+            raise explain_failure(given_name(type(args[0])) if args else self.__name__, error) from error
 
     def register(self, cls, compiled=None):
         """Decorator: the function is the verb's kernel for instances of `cls`.

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from . import _checks, scripts, tuning
+from . import _checks, ranking, scripts, tuning
 from ._generic import given_name
 from .algorithms.door import run
 from .bands import COSTS, bands, curves
@@ -47,6 +47,8 @@ def compare(
     **how: Any,
 ) -> Comparison:
     """Run methods on the same problems with the same budget, and compare how near they come to the minimiser.
+
+    If the problem does not know its minimiser, the loss takes the place of the distance.
 
     Parameters
     ----------
@@ -105,6 +107,8 @@ def compare(
         chosen = tuning.best(race, entries, common, sizes, seed, **how)
         entries = {name: entry.with_stepsize(chosen[name]) for name, entry in entries.items()}
     result = sweep(race, common | {"method": entries}, trials, seed, **how)
+    if result.frame.empty and result.failures:
+        raise ValueError(f"methods: every trial failed, the first with {result.failures[0].traceback.splitlines()[-1]}")
     return Comparison(result, entries, problem, budget, unit, accuracy, chosen, seed)
 
 
@@ -173,7 +177,7 @@ def race(stream: Any, method: Entry, problem: Any, budget: float, unit: str, acc
         length = {"budget_bits": budget} if unit == "bits" else {"steps": int(budget)}
         finished = run(method.method, drawn, method.quantizer, **length, **options)
     cost = {"bits": finished.bits_up, "steps": finished.recorded, "seconds": finished.seconds}[unit]
-    paid = max(int(np.searchsorted(cost, budget * (1 + 1e-12), side="right")), 2)
+    paid = max(int(np.searchsorted(cost, budget * (1 + 1e-12), side="right")), 1)
     cost, left = cost[:paid], error_left(finished)[:paid]
     reached = np.flatnonzero(left <= accuracy)
     return {
@@ -197,8 +201,14 @@ def run_for_seconds(method: Entry, problem: Any, budget: float, options: dict[st
 
 
 def error_left(finished: Any) -> np.ndarray:
-    """The share of the initial error that is left: of the distance to the minimiser or, if that is not known, of the loss."""
+    """The relative error: the distance to the minimiser or, if that is not known, the loss, over its initial value."""
     history = getattr(finished, "gaps", finished.distance if hasattr(finished, "distance") else finished.objective)
+    if np.isnan(history[0]):
+        history = finished.loss
+        if not history.size or history[0] <= 0 or (history < 0).any():
+            raise ValueError(
+                "problem: its minimiser is not known, so losses are compared; they must be recorded, and positive"
+            )
     return np.asarray(history / history[0])
 
 
@@ -261,17 +271,20 @@ class Comparison:
             ``left``, the geometric mean of the share of the initial error that is left, with its confidence interval ``low`` to ``high``;
             ``wins``, the share of the trials in which the method was the nearest; the median cost of reaching the accuracy, infinite if
             most trials did not reach it; and the step size, if it was tuned.
+
+            A run that ends farther away than it began wins nothing. Errors that differ only by rounding, and all below
+            1e-12, are ties: tied methods split the win, and the one that reached the accuracy for less stands first.
         """
         import pandas as pd
 
         ends = self.sweep.summary("method", "log_error", confidence).set_index("method")
         by_trial = self.sweep.frame.pivot(index="trial", columns="method", values="log_error")
         table = pd.DataFrame({"left": 10 ** ends["mean"], "low": 10 ** ends["low"], "high": 10 ** ends["high"]})
-        table["wins"] = by_trial.idxmin(axis=1).value_counts(normalize=True).reindex(table.index, fill_value=0.0)
-        table[f"{self.unit} to {self.accuracy:g}"] = self.sweep.frame.groupby("method")["needed"].median()
+        table["wins"] = ranking.count_wins(by_trial)
+        needed = table[f"{self.unit} to {self.accuracy:g}"] = self.sweep.frame.groupby("method")["needed"].median()
         if self.stepsizes:
             table["stepsize"] = pd.Series(self.stepsizes)
-        return table.sort_values("left", kind="stable")
+        return table.iloc[ranking.rank(ends["mean"], needed[table.index])]
 
     def plot(self, ax: Any = None) -> Any:
         """Draw the share of the initial error that is left against its cost: geometric means with 95 % confidence bands.
@@ -282,12 +295,15 @@ class Comparison:
         """
         import matplotlib.pyplot as plt
 
+        from ._ticks import label_log_axis
+
         ax = plt.subplots()[1] if ax is None else ax
         for name, curve in curves(self.sweep.frame).items():
             (line,) = ax.plot(curve.cost, curve.left, label=name)
             if self.trials > 1:
                 ax.fill_between(curve.cost, curve.low, curve.high, color=line.get_color(), alpha=0.2)
         ax.set(xlabel=COSTS[self.unit], ylabel="share of the first error left", yscale="log")
+        label_log_axis(ax.yaxis)
         ax.legend()
         return ax
 

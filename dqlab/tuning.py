@@ -11,6 +11,7 @@ from typing import Any
 import numpy as np
 
 from .lab import sweep
+from .ranking import rank
 from .store import FORMAT, Store
 
 TRIALS = 3
@@ -36,7 +37,7 @@ def best(
     common : dict
         The other parameters of the grid.
     stepsizes : array
-        The step sizes that every method tries. The first is taken among equally good ones, also if no trial finished.
+        The step sizes that every method tries. Ties go to the one that reached the accuracy for less, then to the first.
     seed : int
         The seed of the comparison's own trials; tuning uses the next one.
     store : path-like, optional
@@ -48,11 +49,17 @@ def best(
     tried = {f"{name} {eta!r}": one.with_stepsize(eta) for name, one in methods.items() for eta in sizes}
     kept = None if store is None else inside(Path(store), sizes, seed)
     found = sweep(trial, {**common, "method": tried}, TRIALS, seed + 1, store=kept, **how).frame
-    ends = {} if found.empty else found.groupby("method")["log_error"].mean().to_dict()
+    ends, costs = (average_trials(found, output) for output in ("log_error", "needed"))
     chosen, order = {}, stepsizes.tolist()
     for name in methods:
-        chosen[name] = order[int(np.argmin([ends.get(f"{name} {eta!r}", math.inf) for eta in order]))]
+        labels = [f"{name} {eta!r}" for eta in order]
+        chosen[name] = order[rank(*([means.get(label, math.inf) for label in labels] for means in (ends, costs)))[0]]
     return chosen
+
+
+def average_trials(frame: Any, output: str) -> dict[str, float]:
+    """The mean of an output by method; empty if no trial has it."""
+    return frame.groupby("method")[output].mean().to_dict() if output in frame else {}
 
 
 def inside(store: Path, sizes: list[float], seed: int) -> Path:

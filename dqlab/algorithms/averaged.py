@@ -87,7 +87,7 @@ def _record(trace, oracle, t, state):
     x, average = state  # x_t, and the mean of those before it
     k = row_of(t, trace.recorded)
     if k >= 0:
-        trace.distance[k] = distance(average, oracle.minimiser)
+        trace.distance[k] = distance(average, oracle.minimiser) if oracle.minimiser.size == x.size else np.nan
         trace.loss[k] = value(oracle, average)
         copy_to(average, trace.average)
         copy_to(x, trace.final)
@@ -177,5 +177,6 @@ def run_averaged(function, method, setting, seed, iterates, link):
     run = run_over(
         wire, function.label, method, oracle, x0, trace, np.empty(0), seed, link, kind=AveragedRun, **averaged
     )
-    run.distance[0] = np.linalg.norm(x0 - oracle.minimiser)  # rounded as in every release
+    if oracle.minimiser.size == x0.size:
+        run.distance[0] = np.linalg.norm(x0 - oracle.minimiser)  # rounded as in every release
     return run

@@ -1,10 +1,9 @@
 """Call an algorithm's box: compiled, or as plain Python if one of its verbs is not compiled."""
 
-import re
-
 from numba.core.errors import NumbaError
 
 from .._generic import plain, unchecked
+from .._jit.errors import explain_failure
 
 
 def call_box(box, compiled, *arguments, name=None):
@@ -18,14 +17,4 @@ def call_box(box, compiled, *arguments, name=None):
     try:
         return box(*arguments)
     except NumbaError as error:
-        raise TypeError(
-            f"{name or plain(box).__name__}: numba cannot compile {_culprit(str(error))}; write it with what numba knows, "
-            f"or register the function that it is in with compiled=False: it then runs as plain Python"
-        ) from error
-
-
-def _culprit(message):
-    """The innermost line of source in numba's message, where the error is."""
-    innermost = message.rpartition("(step: nopython frontend)")[2]
-    found = re.search(r'File "([^"]+)", line (\d+):\n(?:.*\n)*?(.+)\n\s*\^', innermost)
-    return f"`{found[3].strip()}` (line {found[2]} of {found[1]})" if found else "one of the functions that it calls"
+        raise explain_failure(name or plain(box).__name__, error) from error

@@ -20,6 +20,7 @@ from .arguments import (
     checked_quantizer,
     in_precision,
 )
+from .audit import audit
 from .averaged import recorded_steps
 from .boxes import call_box
 from .decentralised_run import DecentralisedRun, NodesTrace
@@ -167,7 +168,9 @@ def run_nodes(
     """Run a method, and gather its run."""
     problem, wire, X0, trace = setting[:4]
     compiled = is_compiled(problem, wire.quantizer)
-    call_box(loop, compiled, method, problem, int(trace.recorded[-1]), X0, wire, trace, name=function.label)
+    with audit(wire.quantizer) as (quantizer,):
+        used = wire._replace(quantizer=quantizer)
+        call_box(loop, compiled, method, problem, int(trace.recorded[-1]), X0, used, trace, name=function.label)
     return DecentralisedRun(
         function.label, trace.recorded, *trace.histories, trace.slope, seconds, bits_up, bits_links,
         average=trace.final.mean(axis=0), final=trace.final, models=trace.models if trace.models.size else None,

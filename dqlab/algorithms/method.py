@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import functools
 from typing import Any
+
+import numpy as np
 
 from .._arrays import copy_to
 from .._borrowing import borrowed
 from .._generic import generic, jit
+from .._jit.signals import START, poll_signals
 from ..problems import value
 from .run import Trace, distance
 from .wire import transmit, transmit_exactly
@@ -36,7 +40,7 @@ def record(trace, problem, t, state):
 def _record(trace, problem, t, state):
     # Not `forceinline`: a copy in the loop would count the references of every array in the problem and the trace.
     x = state[0]
-    trace.distance[t] = distance(x, problem.minimiser)
+    trace.distance[t] = distance(x, problem.minimiser) if problem.minimiser.size == x.size else np.nan
     if trace.loss.size > 0:
         trace.loss[t] = value(problem, x)
     if trace.iterates.size > 0:
@@ -51,12 +55,14 @@ def loop(method, problem, steps, x0, wire, trace):
     wire, trace = borrowed(wire), borrowed(trace)
     state = first(method, problem, x0)
     record(trace, problem, 0, state[:2])  # no trace needs more, and so methods share what is compiled for it
+    schedule = START
     for t in range(steps):
         state = step(method, problem, t, state, wire)
         record(trace, problem, t + 1, state[:2])
+        schedule = poll_signals(t, schedule)
 
 
-def method(cls: type) -> Any:
+def method(cls: type | None = None, *, compiled: bool = True) -> Any:
     """Class decorator: this class is a method, and `dqlab.run` runs it on any problem, over any quantizer.
 
     Parameters
@@ -67,6 +73,8 @@ def method(cls: type) -> Any:
         - ``first(self, problem, x0)``: a tuple that begins with the iterate;
         - ``step(self, problem, t, state, wire)``: the tuple after one more step. ``dqlab.transmit(wire, t, u)`` sends a vector from
           the worker to the server and returns what arrives.
+    compiled : bool
+        Whether numba compiles them. With False they may use all of Python, and runs take longer.
 
     Raises
     ------
@@ -92,10 +100,13 @@ def method(cls: type) -> Any:
     >>> int(run.bits[-1]), bool(run.distance[-1] < 0.1 * run.distance[0])
     (8800, True)
     """
+    if cls is None:
+        return functools.partial(method, compiled=compiled)
     if not (issubclass(cls, tuple) and hasattr(cls, "_fields")):
         raise TypeError(f"method: {cls.__name__} is no NamedTuple, whose fields compiled code can read")
     for verb in (first, step):
         if verb.__name__ not in vars(cls):
             raise TypeError(f"method: {cls.__name__} has no {verb.__name__}; expected a NamedTuple with first and step")
-        verb.register(cls)(jit(vars(cls)[verb.__name__], forceinline=True, inner=True))
+        function = vars(cls)[verb.__name__]
+        verb.register(cls, compiled)(jit(function, forceinline=True, inner=True) if compiled else function)
     return cls

@@ -24,7 +24,7 @@ class Run(Recorded):
     name : str
         The algorithm's name as the paper writes it.
     distance : array, shape (T + 1,)
-        |x_t - x*|.
+        |x_t - x*|; NaN if the problem does not know its minimiser.
     loss : array, shape (T + 1,)
         f(x_t); empty unless recorded.
     bits_up, bits_down : array of int, shape (T + 1,)
@@ -84,7 +84,7 @@ class Run(Recorded):
         T is the last step, or the first one at which the distance has fallen to `floor` times the first distance:
         from there on rounding would be measured. A run that diverged to infinity is measured up to its last finite step.
         """
-        if self.distance[0] == 0:
+        if not self.distance[0] > 0:
             return float("nan")
         ratio = self.distance / self.distance[0]
         last = int(np.flatnonzero(np.isfinite(ratio))[-1])
@@ -177,6 +177,12 @@ def start(problem, quantizer, steps, x0, D):
         if quantizer.dim != problem.dim:
             raise ValueError(f"quantizer: expected dimension {problem.dim}, that of the problem, got {quantizer.dim}")
     x0 = np.zeros(problem.dim) if x0 is None else _checks.vector(x0, "x0", problem.dim).astype(np.float64)
+    if D is None and problem.minimiser.size != problem.dim:
+        if quantizer is not None:
+            raise ValueError(
+                "D: the problem does not know its minimiser; give D, a bound on the distance from x0 to it"
+            )
+        return steps, x0, np.nan
     D = float(np.linalg.norm(x0 - problem.minimiser)) if D is None else _checks.positive(D, "D", zero=True)
     return steps, x0, D
 

@@ -10,6 +10,7 @@ from ..problems import sample_gradient, value
 from ..quantizers import Float32, decode, encode, nbits, overflows, quantize, quantize_selected, selected_bits
 from ..streams import stream
 from .arguments import check_flags, check_problem, checked_link, checked_point, checked_quantizer
+from .audit import audit
 from .averaged import recorded_steps
 from .boxes import call_box
 from .method import loop
@@ -118,8 +119,10 @@ def execute(function, setting, update, keep=False) -> SparseRun:
     problem, _, wire, x0, trace, link, seed = setting
     at, M, links = trace.recorded, problem.nodes, (wire.uplink, wire.downlink)
     steps, compiled = int(at[-1]), is_compiled(problem, links)
-    wire = wire._replace(keep=keep)
-    call_box(loop, compiled, function.box(update), problem, steps, x0, wire, trace, name=function.label)
+    whole = {name: link.quantizer for name, link in zip(("uplink", "downlink"), links) if isinstance(link, Whole)}
+    with audit(*whole.values()) as audited:
+        used = wire._replace(keep=keep, **dict(zip(whole, map(Whole, audited))))
+        call_box(loop, compiled, function.box(update), problem, steps, x0, used, trace, name=function.label)
     if wire.broken[0]:
         raise ValueError(
             f"problem: the gradient of worker {wire.broken[1] - 1} in step {wire.broken[0]} has entries that are NaN or infinite; "
@@ -178,6 +181,12 @@ def message_bits(link, selected, masked):
     counts, where = np.unique(selected, return_inverse=True)
     lengths = np.array([selected_bits(link, int(k)) for k in counts], np.int64)
     return lengths[where].reshape(selected.shape)
+
+
+def count_uplink(run, uplink, masked):
+    """The bits that the workers of a run have sent after 0, 1, ... steps, recorded or not."""
+    link = uplink if selected_bits.has(uplink) else Whole(uplink)
+    return so_far(message_bits(link, run.selected, masked).sum(axis=1), slice(None))
 
 
 def so_far(each, at):

@@ -17,6 +17,7 @@ from .run import FLOAT_BITS, SLACK, norm
 
 # the columns of a wire's book, for every step and worker: the scale, |u|, whether u was clipped, how many messages
 SCALE, SIZE, OUTSIDE, MESSAGES = range(4)
+BITS = SIZE  # in the last row of a step: the bits of all vectors that were sent exactly
 
 
 class Wire(NamedTuple):
@@ -27,6 +28,17 @@ class Wire(NamedTuple):
     keys: np.ndarray  # randomness that both ends know, (T, K)
     samples: Any  # the generator that problems and methods draw from
     book: np.ndarray  # (T, K + 1, 4); the last row of a step counts vectors that were sent exactly
+
+
+class AuditedWire(NamedTuple):
+    """A `Wire` with users' quantizers, whose messages pass through `audited`: see `dqlab.algorithms.audit`."""
+
+    quantizers: tuple
+    encoders: tuple
+    keys: np.ndarray
+    samples: Any
+    book: np.ndarray
+    audited: tuple
 
 
 _types: dict[Any, Any] = {}
@@ -101,7 +113,12 @@ def transmit(wire, t, u, worker=0, scale=1.0):
 @transmit.register(Wire)
 @jit(forceinline=True, inner=True)
 def _transmit(wire, t, u, worker, scale):
+    check_step(wire.book, t)
+    if not 0 <= worker < len(wire.quantizers):
+        raise ValueError("transmit: worker is not one of the problem's workers, which are numbered from 0")
     quantizer = wire.quantizers[worker]
+    if u.ndim != 1 or u.size != quantizer.dim:
+        raise ValueError("transmit: expected a vector of the problem's dimension; transmit_exactly sends other sizes")
     scale = scale * wire.book[t, worker, SCALE]
     wire.book[t, worker, SIZE] = norm(u)
     wire.book[t, worker, OUTSIDE] = overflows(quantizer, u, SLACK * scale)
@@ -109,11 +126,23 @@ def _transmit(wire, t, u, worker, scale):
     return quantize(quantizer, u, scale, wire.encoders[worker], wire.keys[t, worker])
 
 
+@transmit.register(AuditedWire)
+@jit(forceinline=True, inner=True)
+def _transmit_audited(wire, t, u, worker, scale):
+    return transmit(Wire(wire.audited, wire.encoders, wire.keys, wire.samples, wire.book), t, u, worker, scale)
+
+
 @transmit.register(ExactWire)
 @jit(forceinline=True, inner=True)
 def _arrive(wire, t, u, worker, scale):
-    wire.book[t, -1, MESSAGES] += 1
-    return u
+    return transmit_exactly(wire, t, u)
+
+
+@jit(forceinline=True)
+def check_step(book, t):
+    """Refuse to enter a message outside the book."""
+    if not 0 <= t < book.shape[0]:
+        raise ValueError("transmit: t is not a step of this run; pass on the t that step was given")
 
 
 @generic(inner=True)
@@ -123,9 +152,13 @@ def transmit_exactly(wire, t, u):
 
 
 @transmit_exactly.register(Wire)
+@transmit_exactly.register(AuditedWire)
+@transmit_exactly.register(ExactWire)
 @jit(forceinline=True, inner=True)
 def _transmit_exactly(wire, t, u):
+    check_step(wire.book, t)
     wire.book[t, -1, MESSAGES] += 1
+    wire.book[t, -1, BITS] += FLOAT_BITS * np.size(u)
     return u
 
 
@@ -169,15 +202,15 @@ def any_draws(quantizers: tuple[Any, ...]) -> bool:
 
 def bits_of(wire: Any, dim: int) -> np.ndarray:
     """How many bits the workers sent in the first 0, 1, ... steps."""
-    return count_bits(wire.book, np.array([*map(nbits, wire.quantizers), FLOAT_BITS * dim], np.int64))
+    return count_bits(wire.book, np.array([*map(nbits, wire.quantizers)], np.int64))
 
 
 @jit
 def count_bits(book, lengths):
-    """``bits_of``, from the length of a message in every row of the book."""
+    """``bits_of``, from the length of every worker's messages."""
     bits = np.zeros(book.shape[0] + 1, np.int64)
     for t in range(book.shape[0]):
-        bits[t + 1] = bits[t]
-        for k in range(lengths.size):
+        bits[t + 1] = bits[t] + np.int64(book[t, -1, BITS])
+        for k in range(book.shape[1] - 1):
             bits[t + 1] += np.int64(book[t, k, MESSAGES]) * lengths[k]
     return bits

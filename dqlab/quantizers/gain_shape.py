@@ -54,6 +54,11 @@ class GainShape(_Fields):
 
     __slots__ = ()
 
+    @property
+    def keyed(self):
+        """Whether a part needs another key `shared` in every message."""
+        return any(getattr(part, "keyed", False) for part in self)
+
     def __new__(cls, gain, shape, order=None):
         if not encode.has(gain) or getattr(gain, "dim", None) != 1:
             raise TypeError(f"gain: expected a quantizer of one number, such as AGUQ or UniformGain, got {gain!r}")

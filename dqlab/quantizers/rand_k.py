@@ -49,6 +49,7 @@ class RandK(_Fields):
         return super().__new__(cls, *checked_share(kept, dim))
 
     rate, randomised, unpack = message_rate, False, unpack_sections
+    keyed = True
     alphabet, possible = Float32.alphabet, Float32.possible
 
     def encode(self, u, scale, rng, shared):

@@ -58,7 +58,7 @@ class SketchedSimQ(_Fields):
             )
         return super().__new__(cls, bound, dim, bits)
 
-    rate = message_rate
+    rate, keyed = message_rate, True
 
     def encode(self, u, scale, rng, shared):
         draws = key(rng)

@@ -71,7 +71,7 @@ class SubsampledRATQ(_Fields):
         """mu N, the coordinates that are sent."""
         return int(number_sent(self))
 
-    rate = message_rate
+    rate, keyed = message_rate, True
 
     inside, domain = in_ball, ball
 

@@ -49,6 +49,9 @@ class TopK(_Fields):
     A contraction, |u - Q(u)|**2 <= (1 - k / d) |u|**2 up to the rounding of the float32, and biased: it needs a method that remembers
     what was not sent, such as `dqlab.algorithms.EF21`.
 
+    Beyond d = 2**17 ranking the set of indices takes too long. Each index is then sent by itself, and a message has
+    k ceil(log2 d) + 32 k bits.
+
     Examples
     --------
     >>> import dqlab as dq

@@ -17,6 +17,7 @@ from ..bits import DecodeError, check_codes, concatenate, pack_radix, radix_bits
 from ..bits.message import largest_code
 from ..bits.radix import radix_message
 from .domains import PRECISIONS, checked_randomness, excess, inside, is_plain_vector, refuse_out, scale_for, slack
+from .same_draw import may_repeat, warn_of_same_draw
 
 SLACKS = {kind.type: plain(slack)(kind.type(1)) for kind in PRECISIONS}
 
@@ -32,9 +33,11 @@ def encode(quantizer, u, scale=1.0, rng=None, shared=0, *, outside="raise"):
     scale : float
         The dynamic range r_t of equation (7) of Lin et al.: q_t(u) = r_t q(u / r_t).
     rng : numpy.random.Generator, optional
-        The encoder's private randomness; a deterministic quantizer leaves it alone.
+        The encoder's private randomness; a deterministic quantizer leaves it alone. Without it every call makes
+        the same draw.
     shared : int
-        A key of randomness that both ends know.
+        A key of randomness that both ends know. `RandK`, `SubsampledRATQ` and `SketchedSimQ` are unbiased only if
+        every message has another key.
     outside : {"raise", "clip"}
         What to do with an input outside the domain. Clipping is never silent: it has to be asked for.
 
@@ -42,14 +45,28 @@ def encode(quantizer, u, scale=1.0, rng=None, shared=0, *, outside="raise"):
     -------
     ndarray of integers, shape (number of codes,)
 
+    Warns
+    -----
+    UserWarning
+        If one line calls a randomised quantizer repeatedly without `rng` or `shared`: the errors do not average out.
+
     Examples
     --------
     >>> import dqlab as dq
     >>> dq.quantizers.encode(dq.quantizers.UniformScalar(levels=4, dim=3), [-0.9, 0.1, 0.6])
     array([0, 2, 3])
     """
+    _check_draw(quantizer, u, scale, rng, shared, outside)
     u, scale, rng = prepare(quantizer, u, scale, rng, outside)
     return encode.kernel(quantizer)(quantizer, u, scale, rng, shared)
+
+
+def _check_draw(quantizer, u, scale, rng, shared, outside):
+    """Warn if a user's loop repeats the same random draw."""
+    if may_repeat(type(quantizer), rng is None):
+        warn_of_same_draw(
+            quantizer, rng, shared, lambda rng, key: encode(quantizer, u, scale, rng, key, outside=outside)
+        )
 
 
 def prepare(quantizer, u, scale, rng, outside):
@@ -276,6 +293,7 @@ def quantize(quantizer, u, scale=1.0, rng=None, shared=0, *, outside="raise"):
     >>> dq.quantizers.quantize(dq.quantizers.UniformScalar(levels=4, dim=3), [-0.9, 0.1, 0.6])
     array([-0.75,  0.25,  0.75])
     """
+    _check_draw(quantizer, u, scale, rng, shared, outside)
     u, scale, rng = prepare(quantizer, u, scale, rng, outside)
     codes = encode.kernel(quantizer)(quantizer, u, scale, rng, shared)
     if not _is_tested(quantizer):
@@ -324,6 +342,7 @@ def send(quantizer, u, scale=1.0, rng=None, shared=0, outside="raise"):
     >>> dq.quantizers.receive(q, dq.quantizers.send(q, [-0.9, 0.1, 0.6]))
     array([-0.75,  0.25,  0.75])
     """
+    _check_draw(quantizer, u, scale, rng, shared, outside)
     return send.kernel(quantizer)(quantizer, u, scale, rng, shared, outside)
 
 
