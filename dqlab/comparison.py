@@ -107,8 +107,6 @@ def compare(
         chosen = tuning.best(race, entries, common, sizes, seed, **how)
         entries = {name: entry.with_stepsize(chosen[name]) for name, entry in entries.items()}
     result = sweep(race, common | {"method": entries}, trials, seed, **how)
-    if result.frame.empty and result.failures:
-        raise ValueError(f"methods: every trial failed, the first with {result.failures[0].traceback.splitlines()[-1]}")
     return Comparison(result, entries, problem, budget, unit, accuracy, chosen, seed)
 
 
@@ -277,6 +275,9 @@ class Comparison:
         """
         import pandas as pd
 
+        if self.sweep.frame.empty and self.sweep.failures:
+            cause = self.sweep.failures[0].traceback.splitlines()[-1]
+            raise ValueError(f"methods: every trial failed, the first with {cause}")
         ends = self.sweep.summary("method", "log_error", confidence).set_index("method")
         by_trial = self.sweep.frame.pivot(index="trial", columns="method", values="log_error")
         table = pd.DataFrame({"left": 10 ** ends["mean"], "low": 10 ** ends["low"], "high": 10 ** ends["high"]})

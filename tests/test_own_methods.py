@@ -90,7 +90,7 @@ def test_a_budget_is_spent_and_never_exceeded():
     assert run.steps == 4 and run.bits[-1] == exact + 3 * per_step
     with pytest.raises(ValueError, match="the first step sends"):
         dq.run(Mean(0.1), p, quantizer, budget_bits=exact - 1)
-    with pytest.raises(ValueError, match="one step sends"):
+    with pytest.raises(ValueError, match="the first step sends"):
         dq.run("dq_gd", p, quantizer, budget_bits=per_step - 1)
 
 

@@ -81,7 +81,7 @@ def test_a_refused_quantizer_wins_no_race():
     race = {"cheat": (EF21(0.05), MISFITS["codes where its length is 8"]())}
     with warnings.catch_warnings(action="ignore"):
         with pytest.raises(ValueError, match="every trial failed.*Mine.encode returned"):
-            dq.compare(race, PROBLEM, 1e4, trials=1, progress=False)
+            dq.compare(race, PROBLEM, 1e4, trials=1, progress=False).table()
         table = dq.compare(race | {"gd": "gd"}, PROBLEM, 1e4, trials=1, progress=False).table()
     assert table.index.tolist() == ["gd"]
 
