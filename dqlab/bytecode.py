@@ -20,6 +20,7 @@ class Uses(NamedTuple):
     modules: frozenset[str]
     names: frozenset[Names]
     shown: frozenset[Names] = frozenset()
+    strings: frozenset[str] = frozenset()
 
 
 def nested(code: CodeType) -> Iterator[CodeType]:
@@ -69,7 +70,17 @@ def uses(code: CodeType, package: str = "") -> Uses:
                 imports.setdefault(local, set()).add((module, attribute))
     known = imports.keys() | set(code.co_freevars)
     names = {name for part in nested(code) for name in _read(part, known)}
-    return Uses(imports, frozenset(modules), frozenset(names))
+    return Uses(imports, frozenset(modules), frozenset(names), strings=frozenset(_find_strings(code)))
+
+
+def _find_strings(code: CodeType) -> Iterator[str]:
+    """The string constants of a function, also inside constant tuples and sets, without docstrings."""
+    constants = [constant for part in nested(code) for constant in part.co_consts[_has_docstring(part) :]]
+    for constant in constants:
+        if isinstance(constant, (tuple, frozenset)):
+            constants.extend(constant)
+        elif isinstance(constant, str):
+            yield constant
 
 
 def _read(code: CodeType, known: Collection[str]) -> Iterator[Names]:

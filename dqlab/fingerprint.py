@@ -6,6 +6,7 @@ of dqlab, it covers the source files that can be reached (:mod:`dqlab.sources`).
 
 import functools
 import hashlib
+import importlib
 import pickle
 import sys
 import types
@@ -106,6 +107,12 @@ class _NoSearch:
     def read(self, uses):
         pass
 
+    def note_strings(self, strings):
+        pass
+
+    def note_dynamic_import(self):
+        pass
+
 
 class _Trace:
     """The objects that a fingerprint has visited, to break cycles. References are kept so that no id is used twice."""
@@ -140,6 +147,10 @@ def _parts(subject, trace):
         for item in subject.items() if isinstance(subject, dict) else subject:
             yield from _parts(item, trace)
         return
+    if isinstance(subject, str):
+        trace.search.note_strings([subject])
+    elif subject is importlib.import_module:  # under whichever name
+        trace.search.note_dynamic_import()
     if getattr(subject, "targetoptions", {}).get("fastmath"):
         yield "fastmath"
     subject = source_of(subject)

@@ -42,6 +42,8 @@ class Outline(NamedTuple):
         Whether it reads files beside itself.
     code, text : str
         Digests without comments and docstrings, and of the whole text.
+    strings : frozenset of str
+        The string constants, without docstrings.
     """
 
     imports: dict[str, set[tuple[str, str | None]]]
@@ -55,6 +57,7 @@ class Outline(NamedTuple):
     reads_files: bool
     code: str
     text: str
+    strings: frozenset[str] = frozenset()
 
 
 def outline(text: str, package: str = "") -> Outline:
@@ -94,6 +97,7 @@ def outline(text: str, package: str = "") -> Outline:
         reads_files="__file__" in words or "resources" in words,
         code=digest_of(ast.dump(tree)),
         text=digest_of(text),
+        strings=frozenset(n.value for n in nodes if isinstance(n, ast.Constant) and isinstance(n.value, str)),
     )
 
 

@@ -6,7 +6,8 @@ Source text is read, not run. In doubt a module counts as reached:
 - through a package that only re-exports names, such as ``dqlab`` or ``dqlab.algorithms``, only the names that are used are reached; but all
   of them if the package itself is used as an object (``getattr(dqlab.algorithms, name)``);
 - a module that registers a kernel of a reached verb for a reached class is reached, too, whoever imports it;
-- code that reads a registry, such as ``ALGORITHMS``, reaches every module that may fill it.
+- code that reads a registry, such as ``ALGORITHMS``, reaches every module that may fill it;
+- user code that calls ``import_module`` or ``__import__`` reaches every module that one of its strings may name.
 
 Comments and docstrings do not count, except where the code may print them (``inspect.getsource``).
 """
@@ -14,9 +15,11 @@ Comments and docstrings do not count, except where the code may print them (``in
 from __future__ import annotations
 
 import ast
+import contextlib
 import functools
 import hashlib
 import importlib.util
+import pkgutil
 import re
 import sys
 import sysconfig
@@ -31,6 +34,8 @@ _HERE = Path(__file__).parent
 _STDLIB = Path(sysconfig.get_path("stdlib")).resolve()
 _INSTALLED = {"site-packages", "dist-packages"}
 _LOOKS = {".css", ".js", ".html", ".typed", ".pyc", ".nbi", ".nbc"}  # pages' styles, compiled code: not data
+_DYNAMIC_IMPORTS = {"import_module", "__import__"}
+_MODULE_NAME = re.compile(r"([^\W\d][\w.]*)(?:$|[:{%])")  # also the start of a template, such as "methods.{}"
 _MAY_ATTACH = re.compile(r"\.register\(|^[\w.]+(\.\w+|\[.*\]) = ", re.MULTILINE)
 
 
@@ -111,9 +116,28 @@ class Search:
         self._shows_kernels = False  # if so, comments count in every module that registers a kernel
         self._listed: set[str] = set()  # modules of verbs whose registered classes are listed
         self._packages: set[str] = set()
+        self._strings: set[str] = set()  # of user code: candidates for the argument of a dynamic import
+        self._imports_dynamically = False
+        self._relative: set[str] = set()  # strings such as ".core" or "." in the code that does so
+
+    def note_strings(self, strings: Iterable[str]) -> None:
+        """Record strings that the code can see; they count as module names if it imports dynamically."""
+        self._strings.update(strings)
+
+    def note_dynamic_import(self) -> None:
+        """Record that the code imports modules whose names are known only at run time."""
+        self._imports_dynamically = True
 
     def read(self, program: Outline | Uses) -> None:
         """Reach everything that a program imports and names."""
+        self.note_strings(program.strings)
+        if _imports_dynamically(program):
+            self.note_dynamic_import()
+        if _imports_dynamically(program) or isinstance(program, Uses):  # bytecode may call it under another name
+            self._relative.update(string for string in program.strings if string.startswith("."))
+        self._read_imports(program)
+
+    def _read_imports(self, program: Outline | Uses) -> None:
         for module in program.modules:
             self.use(module, None)
         for name in program.names:
@@ -163,7 +187,12 @@ class Search:
         if module not in self._read:
             self._read.add(module)
             self._counts.add(module)
-            self.read(found)
+            if _top(module) == "dqlab":  # its dynamic imports load no user code
+                self._read_imports(found)
+            else:
+                self.read(found)
+                if _imports_dynamically(found):  # possibly relative to __package__ or __name__
+                    self.note_strings([module.rpartition(".")[0], module])
             if found.published:
                 self._use_importers(module)
 
@@ -172,6 +201,22 @@ class Search:
         for other, found in _library(lambda text: module.rpartition(".")[2] in text):
             if any(_home(*target) == module for targets in found.imports.values() for target in targets):
                 self.use(other)
+
+    def _use_named_modules(self) -> None:
+        """Reach the modules that a dynamic import may load, and those that their strings name in turn."""
+        tried: set[str] = set()
+        while self._imports_dynamically and (strings := self._list_candidates() - tried):
+            tried |= strings
+            for module in sorted({module for string in strings for module in _find_named_modules(string)}):
+                with contextlib.suppress(SyntaxError, UnicodeDecodeError):  # a file that the code may never import
+                    self.use(module)
+
+    def _list_candidates(self) -> set[str]:
+        """The strings, and the relative names joined to each string that may be their package."""
+        packages = [string for string in self._strings if _MODULE_NAME.fullmatch(string) and _top(string) != "dqlab"]
+        return self._strings | {
+            package + name for package in packages if _list_paths(package) for name in self._relative
+        }
 
     def _use_what_attaches(self) -> None:
         """Reach the modules of dqlab that register something for what is reached, until there are no more."""
@@ -195,6 +240,7 @@ class Search:
 
     def result(self) -> Reached:
         """Everything reached so far, with digests."""
+        self._use_named_modules()
         self._use_what_attaches()
         modules = {name: digest_of(*sorted(passed)) for name, passed in self._passed_on.items()}
         for name in self._counts:
@@ -206,6 +252,38 @@ class Search:
                 modules[name] = digest_of(code, *(part for path in data for part in (path.name, path.read_bytes())))
         standard = sys.stdlib_module_names
         return Reached(dict(sorted(modules.items())), frozenset(self._packages - standard - {"__main__"}))
+
+
+def _imports_dynamically(program: Outline | Uses) -> bool:
+    imported = {attribute for targets in program.imports.values() for _, attribute in targets}
+    return not _DYNAMIC_IMPORTS.isdisjoint(imported.union(*program.names))
+
+
+def _find_named_modules(string: str) -> list[str]:
+    """The modules that a string may name: "lib.core" for "lib.core.step" and for the prefix "lib.", "m_1" for "m_"."""
+    if not (match := _MODULE_NAME.match(string)):
+        return []
+    name = match[1]
+    package = name.rpartition(".")[0]
+    names = [name, package]
+    if name.endswith((".", "_")):
+        names += _list_modules(package, name)
+    return [each for each in names if all(map(str.isidentifier, each.split("."))) and find(each)]
+
+
+def _list_modules(package: str, prefix: str) -> Iterator[str]:
+    """The modules below a package, or on ``sys.path`` for "", whose full names start with `prefix`."""
+    folders = _list_paths(package) if package else [Path(entry) for entry in sys.path]
+    for module in pkgutil.iter_modules(map(str, folders), f"{package}." if package else ""):
+        if module.name.startswith(prefix):
+            yield module.name
+            yield from _list_modules(module.name, prefix) if module.ispkg else ()
+
+
+def _list_paths(module: str) -> list[Path]:
+    """Where a module of dqlab or of the user's own may be, without the file's suffix."""
+    top, *rest = module.split(".")
+    return [folder.joinpath(*rest) for folder in ([_HERE] if top == "dqlab" else _own_places(top))]
 
 
 def _join(attribute: str | None, names: Iterable[str]) -> Names:
@@ -247,9 +325,7 @@ def find(module: str) -> Path | None:
     >>> find("dqlab.streams").name, find("numpy.linalg")
     ('streams.py', None)
     """
-    top, *rest = module.split(".")
-    for folder in [_HERE] if top == "dqlab" else _own_places(top):
-        path = folder.joinpath(*rest)
+    for path in _list_paths(module):
         for file in (path / "__init__.py", path.with_name(path.name + ".py")):
             if file.is_file():
                 return file

@@ -50,6 +50,9 @@ def project(tmp_path, monkeypatch):
     monkeypatch.setattr(sys, "dont_write_bytecode", True)
     project = Project(tmp_path / "project")
     project.write("lib/__init__.py", "")
+    project.write(
+        "lib/plugins.py", "import importlib\ndef load(name): return importlib.import_module('.' + name, __package__)"
+    )
     project.write("lib/core.py", "rate = 1\n\n\ndef step(a):\n    return a + rate\n")
     project.write(
         "lib/steppers.py",
@@ -72,6 +75,17 @@ WAYS = {
     "the module as a value": "import lib.core, operator\ndef trial(stream): return {'x': getattr(lib.core, 'step')(1)}",
     "a helper beside it": "import lib.core\ndef helper(): return lib.core.step(1)\ndef trial(stream): return {'x': helper()}",
     "a class beside it": "import lib.core\nclass A:\n  @property\n  def b(self): return lib.core.step(1)\ndef trial(stream): return {'x': A().b}",
+    "import_module": "import importlib\ndef trial(stream): return {'x': importlib.import_module('lib.core').step(1)}",
+    "import_module, renamed, with a global name": (
+        "from importlib import import_module as load\nname = 'lib.core'\n"
+        "def trial(stream): return {'x': load(name).step(1)}"
+    ),
+    "import_module with a computed name": (
+        "def trial(stream, name='CORE'):\n  from importlib import import_module\n"
+        "  return {'x': import_module(f'lib.{name.lower()}').step(1)}"
+    ),
+    "import_module in a module": "from lib.plugins import load\ndef trial(stream): return {'x': load('core').step(1)}",
+    "__import__": "def trial(stream): return {'x': __import__('lib.core').core.step(1)}",
 }
 
 
@@ -102,6 +116,33 @@ def test_results_of_code_that_was_edited_after_its_import_are_known_as_such(proj
     assert quiet(trial, store=tmp_path / "store").frame.x.tolist() == [2]
     with pytest.raises(ValueError, match="lib.core"):
         quiet(project.start(WAYS[way]), store=tmp_path / "store")
+
+
+@pytest.mark.parametrize(("name", "value"), [("k", "plugin_1"), ("f'plugin_{k}'", 1)], ids=["grid", "prefix"])
+def test_a_module_that_is_chosen_by_the_grid_counts_and_no_other(project, tmp_path, name, value):
+    project.write("plugin_1.py", "x = 1")
+    project.write("plugin_unfinished.py", "x = (")
+    trial = project.start(f"import importlib\ndef trial(stream, k): return {{'x': importlib.import_module({name}).x}}")
+    run = functools.partial(quiet, trial, grid={"k": [value]}, store=tmp_path / "store")
+    run()
+    del sys.modules["plugin_1"]
+    project.edit("lib/core.py", "rate = 1", "rate = 22")
+    assert run().frame.x.tolist() == [1]
+    project.write("plugin_1.py", "x = 22")
+    with pytest.raises(ValueError, match="the module plugin_1"):
+        run()
+
+
+def test_a_string_that_names_a_folder_does_not_reach_its_files(project, tmp_path):
+    project.write("output/script.py", "x = 1")
+    script = "import importlib\ndef trial(stream): return {'output': importlib.import_module('lib.core').rate}"
+    reached = quiet(project.start(script), store=tmp_path / "store").meta["reached"]
+    assert list(reached["modules"]) == ["lib", "lib.core"]
+
+
+def test_a_string_is_no_module_without_a_dynamic_import(project, tmp_path):
+    script = "import dqlab as dq\ndef trial(stream): return {'lib': dq.stream(0).random()}"
+    assert "lib" not in quiet(project.start(script), store=tmp_path / "store").meta["reached"]["modules"]
 
 
 def test_an_upgraded_package_is_noticed(project, tmp_path, monkeypatch):
