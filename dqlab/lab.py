@@ -3,8 +3,9 @@
     trial(stream, **params) -> outputs          one cell: one choice of parameters, one trial number
     sweep(trial, grid, trials, seed) -> Sweep   all cells -> a frame of labelled rows
 
-The result depends on the seed, the grid and the code alone: not on the backend, the number of jobs, the order of the
-work, or how often it was interrupted.
+The result does not depend on the backend, the number of jobs, the order of the work, or how often it was interrupted.
+Between processors or BLAS libraries, floating-point results may differ by rounding, which a long run can amplify. A
+store does not record the processor.
 """
 
 import functools
@@ -13,9 +14,10 @@ import itertools
 import json
 import os
 import traceback
+import uuid
 import warnings
 from collections.abc import Mapping
-from contextlib import nullcontext
+from contextlib import closing, nullcontext
 from typing import NamedTuple
 
 import numpy as np
@@ -29,6 +31,7 @@ from .store import FORMAT, Store, canonical
 
 _RESERVED = ("stream", "trial")
 _IN_PROCESS = (None, "threading", "sequential")  # backends whose workers share the memory of this process
+_IMPORT_ID = uuid.uuid4().hex
 
 
 class TrialStream(NamedTuple):
@@ -68,9 +71,10 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
         A folder. Every finished cell is written there at once and is not run again, so a sweep that was killed resumes where
         it was, with the same bytes at the end. Trials and grid may grow. ``Sweep.read(store)`` opens it at any time.
     backend : str, optional
-        A joblib backend: "threading" (default), "loky" (processes), "sequential", or "dask" (the active Dask client).
+        "threading" (default), "loky" (processes), "sequential", "dask" (the active Dask client), or another joblib
+        backend.
     jobs : int, optional
-        How many cells run at a time; by default as many as there are cores.
+        How many cells run at a time; by default one per core, or one per thread of a Dask cluster.
     progress : bool
         Whether to show a progress bar (in a notebook or a terminal).
     changed : {"refuse", "keep"}
@@ -82,8 +86,8 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
     Returns
     -------
     Sweep
-        A cell that raised is left out of the frame, reported by a :class:`SweepWarning`, and listed in ``failures``;
-        with a store it is run again next time.
+        A cell that raised or killed its worker process is left out of the frame, reported by a :class:`SweepWarning`,
+        and listed in ``failures``; with a store it is run again next time.
 
     Raises
     ------
@@ -91,6 +95,32 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
         If an argument is not as described, or the store was filled by different code or with different arguments.
     ImportError
         If ``backend="dask"`` and ``dask[distributed]`` is not installed.
+    dqlab.running.OtherSources
+        If a worker has other sources, or another version of NumPy, SciPy or numba, than this process.
+    ConnectionError
+        If the connection to the Dask scheduler is lost.
+
+    Notes
+    -----
+    **Crashes.** When a "loky" or "dask" worker dies (out of memory, a segmentation fault), the interrupted cells are
+    run again, and a cell fails only if it also kills a worker while it runs alone. With "threading" and "sequential"
+    a crash ends your own process.
+
+    **Ctrl-C** stops the sweep, and the store keeps the finished cells. "loky" workers are killed. Threads and Dask
+    workers start no further cells, but are not killed; the results of their current cells are discarded.
+
+    **Clusters.** The sweep waits for the first Dask worker without a time limit, and uses workers that join later.
+    Large arrays are sent to each worker once, and every running cell gets its own copy. If all workers are lost and
+    none returns within five minutes, the remaining cells are reported as failed. To wait longer, as for a batch queue,
+    call ``dask.config.set({"dqlab.lost-workers-timeout": "12 hours"})``.
+
+    **Shared folders.** A store is locked against a second sweep on the same machine, except on Windows. Where the lock
+    does not hold, as between NFS clients, identical sweeps can share a store but repeat each other's work. Give
+    different sweeps different folders.
+
+    **Dynamic imports.** If the trial uses ``importlib.import_module`` or ``__import__``, its code includes each of your
+    modules that a string in the code or the grid names, or begins to name (``"methods."``). Names read from files or
+    the environment, and files loaded by path, are not detected.
 
     Examples
     --------
@@ -103,6 +133,8 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
     """
     search = Search() if store is not None or backend not in _IN_PROCESS else None
     names, cells, objects = _grid(grid, search)
+    if search:
+        search.note_strings(value for params, _ in cells for value in params.values() if isinstance(value, str))
     if not callable(trial):
         raise TypeError(f"trial: expected a function trial(stream, **params), got {trial!r}")
     for arguments in {tuple(arguments): arguments for _, arguments in cells}.values():
@@ -128,13 +160,14 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
         rows = [kept.read(params, k) if kept else None for params, _, k in work]
         missing = [i for i, found in enumerate(rows) if found is None]
         errors = {}
-        for i, text, error in _run(parallel, trial, seed, work, missing, reached.get("modules"), progress):
-            if error is not None:
-                errors[i] = Failure(work[i][0], work[i][2], error)
-                continue
-            if kept:
-                kept.write(work[i][0], work[i][2], text)
-            rows[i] = json.loads(text)
+        with closing(_run(parallel, trial, seed, work, missing, reached.get("modules"), progress)) as outcomes:
+            for i, text, error in outcomes:
+                if error is not None:
+                    errors[i] = Failure(work[i][0], work[i][2], error)
+                    continue
+                if kept:
+                    kept.write(work[i][0], work[i][2], text)
+                rows[i] = json.loads(text)
     failures = [errors[i] for i in sorted(errors)]
     if failures:
         _report(failures, len(work))
@@ -225,11 +258,8 @@ def _parallel(backend, jobs):
 
 def _run(parallel, trial, seed, work, missing, modules, progress):
     """Run the missing cells; yields (index, rows as JSON text, None) or (index, None, traceback) as they end."""
-    from joblib import Parallel, delayed, parallel_config
     from tqdm.auto import tqdm
 
-    load = _loader(trial, modules, parallel["backend"])
-    tasks = (delayed(_run_cell)(i, load(work[i][1]), TrialStream(seed, work[i][2]), os.getpid()) for i in missing)
     bar = tqdm(
         total=len(work),
         initial=len(work) - len(missing),
@@ -237,46 +267,71 @@ def _run(parallel, trial, seed, work, missing, modules, progress):
         leave=False,
         disable=None if progress else True,
     )
-    if parallel["backend"] == "dask":
-        from ._cluster import Cluster
-
-        parallel = parallel | {"backend": Cluster()}
-    with bar, _algebra_on_one_thread(), parallel_config(**parallel):
-        for i, text, error in Parallel(return_as="generator_unordered", batch_size=1)(tasks):
+    outcomes = _dispatch(parallel["backend"], parallel["n_jobs"], trial, seed, work, missing, modules)
+    with bar, _algebra_on_one_thread(), closing(outcomes):
+        for i, text, error in outcomes:
             if isinstance(error, OtherSources):
                 raise error
             bar.update()
             yield i, text, error
 
 
-def _loader(trial, modules, backend):
-    """A function that packs a cell's arguments. It returns another function, which gives (trial, arguments) in the process that calls it."""
-    if backend in _IN_PROCESS:
-        return lambda arguments: lambda: (trial, arguments)
+def _dispatch(backend, jobs, trial, seed, work, missing, modules):
+    """Choose the runner for `backend`; returns its generator of outcomes."""
+    from ._processes import run_in_processes, run_tasks
+
+    pack = None if backend in _IN_PROCESS else _build_packer(trial, modules, backend)
+
+    def bind(i):
+        return functools.partial(_run_cell, i, stream=TrialStream(seed, work[i][2]), parent=_identify_process())
+
+    def build_task(i):
+        arguments = work[i][1]
+        return functools.partial(bind(i), pack(arguments).open if pack else lambda: (trial, arguments))
+
+    if backend == "dask":
+        from ._cluster import run_on_cluster
+
+        return run_on_cluster(lambda i: (bind(i), pack(work[i][1])), missing, jobs)
+    if backend == "loky":
+        return run_in_processes(build_task, missing, jobs)
+    return run_tasks(map(build_task, missing), backend, jobs)
+
+
+def _build_packer(trial, modules, backend):
+    """A function that packs the trial with a cell's arguments for another process."""
     from .travel import Packer, renew_workers
 
     packer, parcels = Packer(modules), {}
     if backend == "loky":
         renew_workers(packer.loaded)
 
-    def load(arguments):
+    def pack(arguments):
         if id(arguments) not in parcels:  # all trials of these parameters share one parcel
-            parcels[id(arguments)] = packer.pack((trial, arguments))
-        return parcels[id(arguments)].open
+            # Objects come before numbers, so that cells with the same objects have a common prefix, which is sent once.
+            objects = [value for value in arguments.values() if not isinstance(value, (int, float, str, type(None)))]
+            parcels[id(arguments)] = packer.pack((trial, *objects, arguments))
+        return parcels[id(arguments)]
 
-    return load
+    return pack
+
+
+def _identify_process():
+    """The pid alone is not unique across machines and containers, and a forked child inherits the random part."""
+    return _IMPORT_ID, os.getpid()
 
 
 def _run_cell(i, load, stream, parent):
     """One cell, in whichever process: its rows as JSON text, or the traceback."""
-    if os.getpid() != parent:
+    in_worker = _identify_process() != parent
+    if in_worker:
         _one_thread()
     try:
-        trial, arguments = load()
+        trial, *_, arguments = load()
         return i, rows_to_text(trial(stream, **arguments), arguments), None
     except OtherSources as error:
         return i, None, error
-    except Exception:
+    except (Exception, SystemExit) if in_worker else Exception:  # noqa: B030
         return i, None, traceback.format_exc()
 
 

@@ -56,6 +56,17 @@ def others(there: Loaded) -> tuple[str, ...]:
     return tuple(name for name, expected in compared if _running(name) not in (expected, ""))
 
 
+def read_numeric_versions() -> tuple[tuple[str, str], ...]:
+    """The versions of NumPy, SciPy and numba that this process runs, which may not be those installed by now.
+
+    Examples
+    --------
+    >>> [name for name, version in read_numeric_versions()]
+    ['numpy', 'scipy', 'numba']
+    """
+    return tuple((name, importlib.import_module(name).__version__) for name in ("numpy", "scipy", "numba"))
+
+
 def _running(name: str) -> str:
     file = find(name)
     return digest(name, outline_of(file, name).code) if file else ""

@@ -12,6 +12,7 @@ import itertools
 import operator
 import pickle
 import sys
+import threading
 import uuid
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
@@ -22,7 +23,11 @@ import numpy as np
 from ._generic import Verb, build_dispatcher, for_python  # noqa: F401  (for_python was released here)
 from ._jit.pickling import read_definition
 from .fingerprint import fingerprint, registered_verbs
-from .running import Loaded, OtherSources, loaded, others
+from .running import Loaded, OtherSources, loaded, others, read_numeric_versions
+
+# One thread of a worker compares the modules and the rest reuse its answer: a module that a faster thread is still
+# importing would look edited.
+_checking = threading.Lock()
 
 
 class Registration(NamedTuple):
@@ -42,10 +47,14 @@ class Parcel(NamedTuple):
     parts: int
     arrays: list[np.ndarray]
     loaded: Loaded
+    versions: tuple[tuple[str, str], ...] = ()
 
     def open(self) -> Any:
         """Unpack the value, in any process; raises :class:`dqlab.running.OtherSources` if this process would run different code."""
-        if names := others(self.loaded):
+        _check_versions(self.versions)
+        with _checking:
+            names = others(self.loaded)
+        if names:
             raise OtherSources(
                 f"backend: a worker runs another state of {', '.join(names)} than this process. Give it the same sources and "
                 "restart it (with Dask: client.restart())"
@@ -56,6 +65,16 @@ class Parcel(NamedTuple):
         for registration in sorted(itertools.chain(*later), key=lambda each: each.subject is not None):
             _register(registration)
         return value
+
+
+def _check_versions(expected: tuple[tuple[str, str], ...]) -> None:
+    """Refuse to compute with other packages than the sender's, whose versions the results are labelled with."""
+    found = dict(read_numeric_versions())
+    if differences := [f"{name} {found[name]} instead of {v}" for name, v in expected if found[name] != v]:
+        raise OtherSources(
+            f"backend: a worker runs {', '.join(differences)}, so its results could differ from those of this process. "
+            "Install the same versions everywhere, and restart the processes that run other ones"
+        )
 
 
 class Packer:
@@ -93,7 +112,7 @@ class Packer:
             met, pickler.met = pickler.met, []
             pickler.dump([registration for each in met for registration in self._registrations(each)])
             parts += 1
-        return Parcel(file.getvalue(), parts, arrays, self.loaded)
+        return Parcel(file.getvalue(), parts, arrays, self.loaded, read_numeric_versions())
 
     def state_of(self, function: Any) -> str:
         """A text that changes whenever the function, or anything that it reaches, does."""

@@ -76,11 +76,15 @@ def test_a_cluster_gives_the_same_bytes(folder):
         scheduler = ended.enter_context(started(folder, "scheduler", *options))
         address = found(scheduler, r"Scheduler at:\s+(tcp://127\.0\.0\.1:\d+)")
 
-        alone = run(folder, "--out", "alone", "--cluster", address)
-        assert alone.returncode == 2 and f"start some: dask worker {address}" in alone.stderr
+        log = folder / "early.log"
+        options = {"cwd": folder, "env": HERE, "stderr": cluster.enter_context(log.open("w"))}
+        early = cluster.enter_context(subprocess.Popen([*RUN, "--out", "early", "--cluster", address], **options))
+        cluster.callback(early.kill)
+        assert found(log, r"start some: dask worker (\S+)\n", seconds=120) == address
 
         options = "--host", "127.0.0.1", "--nthreads", 1, "--no-nanny", "--no-dashboard", "--local-directory", folder
         found(cluster.enter_context(started(folder, "worker", address, *options)), r"(Registered to)")
+        assert early.wait(300) == 0, log.read_text()
         with Client(address) as client:
             (one,) = client.run(os.getpid).values()
             assert set(dq.lab.sweep(where, {}, trials=3, seed=0, backend="dask", progress=False).frame.process) == {one}

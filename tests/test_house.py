@@ -194,7 +194,7 @@ def test_the_library_needs_what_it_imports():
     sources = set((ROOT / "dqlab").rglob("*.py"))
     grading = {path for path in sources if "grading" in path.parts}
     visible = {path for path in sources if "visible_tests" in path.parts}  # in otter-grader's format
-    assert imported(*sources - grading - visible) - {"jax", "distributed", "torch"} == modules()
+    assert imported(*sources - grading - visible) - {"jax", "dask", "distributed", "torch"} == modules()
     assert imported(*grading | visible) <= modules("grading")
 
 
