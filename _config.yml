@@ -52,7 +52,7 @@ sphinx:
     dqbook: book/_ext
   recursive_update: true
   config:
-    html_static_path: [book/_static, dqlab/explore.css]
+    html_static_path: [book/_static, dqlab/explore/explore.css]
     html_css_files: [dqlab.css, explore.css, previews.css]
     html_js_files: [dqlab.js, previews.js, search.js]
     html_context: {default_mode: auto}  # unnamed, a first visit logs an error

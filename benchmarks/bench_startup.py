@@ -14,7 +14,7 @@ start = time.perf_counter()
 import dqlab
 print(time.perf_counter() - start)
 """
-READ = IMPORT.replace("import dqlab", "from dqlab.results import Sweep")
+READ = IMPORT.replace("import dqlab", "from dqlab.lab.results import Sweep")
 FIRST_CALL = """
 import time, dqlab as dq
 problem = dq.problems.random_spectrum(10.0, dq.stream(0, "problem"), n=16)

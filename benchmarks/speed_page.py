@@ -23,8 +23,8 @@ from threadpoolctl import threadpool_limits
 from timing import side_by_side
 
 import dqlab as dq
-from dqlab._arrays import aligned
-from dqlab._vectors import REGISTER
+from dqlab._jit._arrays import aligned
+from dqlab._jit.simd import REGISTER
 
 
 def installed(name: str) -> Any:

@@ -21,6 +21,8 @@ import importlib.util
 import time
 from typing import TYPE_CHECKING, Any
 
+from . import _aliases
+
 if TYPE_CHECKING:
     from . import (
         algorithms,
@@ -32,22 +34,20 @@ if TYPE_CHECKING:
         figures,
         lab,
         lattices,
-        network_plots,
         networks,
-        planes,
-        plots,
         problems,
         quantizers,
-        questions,
         streams,
         testing,
         theory,
         workbench,
     )
-    from ._generic import generic, jit
-    from .algorithms.door import run
-    from .algorithms.method import method, transmit
+    from ._jit._generic import generic, jit
+    from .algorithms._engine.entry_point import run
+    from .algorithms._engine.method import method, transmit
     from .comparison import compare
+    from .explore import questions
+    from .figures import network_plots, planes, plots
     from .quantizers.own import quantizer
     from .streams import stream
 
@@ -89,13 +89,13 @@ def __getattr__(name: str) -> Any:
     """Load modules when they are first used: a script waits only for what it needs, and for numba only if it compiles something."""
     homes = {
         "compare": "comparison",
-        "generic": "_generic",
-        "jit": "_generic",
-        "method": "algorithms.method",
+        "generic": "_jit._generic",
+        "jit": "_jit._generic",
+        "method": "algorithms._engine.method",
         "quantizer": "quantizers.own",
-        "run": "algorithms.door",
+        "run": "algorithms._engine.entry_point",
         "stream": "streams",
-        "transmit": "algorithms.method",
+        "transmit": "algorithms._engine.method",
     }  # where names that are not modules come from
     if name in homes:
         value = getattr(importlib.import_module(f".{homes[name]}", __name__), name)

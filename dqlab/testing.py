@@ -11,10 +11,10 @@ import numpy as np
 
 from . import problems
 from . import quantizers as dqq
-from .algorithms.boxes import call_box
-from .algorithms.door import one_each, run, wire_of
-from .algorithms.method import first, loop, step
-from .algorithms.run import Trace
+from .algorithms._engine.entry_point import one_each, run, wire_of
+from .algorithms._engine.invoke import call_box
+from .algorithms._engine.method import first, loop, step
+from .algorithms._engine.run import Trace
 from .bits import DecodeError, Message
 from .streams import stream
 

@@ -20,11 +20,13 @@ import dqlab as dq
 from dqlab import algorithms as dqa
 from dqlab import problems as dqp
 from dqlab import quantizers as dqq
-from dqlab._generic import Verb
-from dqlab.algorithms import decentralised, door, execution, node_by_node, parameter_server, sparse_setting, wire
+from dqlab._jit._generic import Verb
+from dqlab.algorithms import node_by_node
+from dqlab.algorithms._engine import decentralised, execution, parameter_server, sparse_setting, wire
+from dqlab.algorithms._engine import entry_point as door
+from dqlab.algorithms._engine.invoke import call_box
+from dqlab.algorithms._engine.method import step, transmit_exactly
 from dqlab.algorithms.asynchronous import AsynchronousDSGD
-from dqlab.algorithms.boxes import call_box
-from dqlab.algorithms.method import step, transmit_exactly
 
 from .examples import CASES, quantizer
 

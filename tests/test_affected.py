@@ -16,7 +16,7 @@ def importers():
     "changed, tests",
     [
         ("dqlab/quantizers/ratq.py", {"test_ratq.py", "test_contract_quantizers.py"}),  # used as dq.quantizers.RATQ
-        ("dqlab/problems/convolutional_passes.py", {"test_convolutional.py"}),  # used by what the tests use
+        ("dqlab/problems/neural/convolutional_passes.py", {"test_convolutional.py"}),  # used by what the tests use
         ("dqlab/grading/submissions.py", {"test_grading_submissions.py"}),
         ("book/_ext/ledger.py", {"test_claims.py"}),
         ("README.md", {"test_readme.py"}),

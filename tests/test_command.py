@@ -13,9 +13,11 @@ import pytest
 from click.testing import CliRunner
 
 import dqlab as dq
-from dqlab import algorithms, experiment_files, recipes
-from dqlab.algorithms import execution
+from dqlab import algorithms
+from dqlab.algorithms._engine import execution
 from dqlab.command import main
+from dqlab.comparison import experiment_files
+from dqlab.comparison import specs as recipes
 
 RACE = """\
 # four bits a coordinate, or the two largest

@@ -8,9 +8,9 @@ import numpy as np
 import pytest
 
 import dqlab as dq
-from dqlab import algorithms, lab, tuning
-from dqlab.algorithms import execution
-from dqlab.comparison import named
+from dqlab import algorithms, lab
+from dqlab.algorithms._engine import execution
+from dqlab.comparison import named, tuning
 from dqlab.lab import Sweep, SweepWarning
 
 FINE, COARSE = (dq.quantizers.UniformScalar(levels, dim=6) for levels in (1024, 16))

@@ -5,7 +5,7 @@ import pytest
 
 import dqlab as dq
 from dqlab import algorithms, problems, quantizers
-from dqlab.algorithms import execution
+from dqlab.algorithms._engine import execution
 from dqlab.theory import compressed
 
 

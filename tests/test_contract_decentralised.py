@@ -11,7 +11,8 @@ import pytest
 import dqlab as dq
 from dqlab import algorithms, clock, networks, problems
 from dqlab import quantizers as dqq
-from dqlab.algorithms import ALGORITHMS, decentralised
+from dqlab.algorithms import ALGORITHMS
+from dqlab.algorithms._engine import decentralised
 from dqlab.streams import key, stream
 
 from . import oracles

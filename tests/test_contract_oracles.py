@@ -9,7 +9,8 @@ import pytest
 import dqlab as dq
 from dqlab import problems
 from dqlab import quantizers as dqq
-from dqlab.algorithms import ALGORITHMS, execution, mirror_descent, psgd
+from dqlab.algorithms import ALGORITHMS, mirror_descent, psgd
+from dqlab.algorithms._engine import execution
 from dqlab.algorithms.mirror_maps import mirror, mirror_exponent, mirror_project
 from dqlab.problems import LpBall, conjugate, project, query, value
 from dqlab.streams import stream

@@ -7,7 +7,8 @@ import scipy.sparse as sp
 import dqlab as dq
 from dqlab import clock, problems
 from dqlab import quantizers as dqq
-from dqlab.algorithms import ALGORITHMS, sparse_setting
+from dqlab.algorithms import ALGORITHMS
+from dqlab.algorithms._engine import sparse_setting
 from dqlab.streams import stream
 
 from . import oracles

@@ -11,7 +11,8 @@ import pytest
 import dqlab as dq
 from dqlab import problems
 from dqlab import quantizers as dqq
-from dqlab.algorithms import ALGORITHMS, execution
+from dqlab.algorithms import ALGORITHMS
+from dqlab.algorithms._engine import execution
 
 from . import oracles
 

@@ -7,7 +7,7 @@ import pytest
 
 import dqlab as dq
 from dqlab import problems, quantizers
-from dqlab._generic import plain
+from dqlab._jit._generic import plain
 from dqlab.experiments import lin as experiments
 from dqlab.theory import lin
 

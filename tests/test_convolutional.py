@@ -8,8 +8,8 @@ import pytest
 
 import dqlab as dq
 from dqlab import problems
-from dqlab.problems import convolutional_passes as passes
 from dqlab.problems.decentralised import draw
+from dqlab.problems.neural import convolutional_passes as passes
 from dqlab.streams import key
 
 PLANS = {  # side, channels, layers

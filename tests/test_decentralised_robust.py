@@ -7,7 +7,7 @@ import pytest
 import scipy.sparse as sp
 
 from dqlab import problems as dqp
-from dqlab._generic import unchecked
+from dqlab._jit._generic import unchecked
 from dqlab.streams import stream
 
 

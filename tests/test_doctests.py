@@ -36,4 +36,4 @@ def test_every_public_function_has_an_example(module):
 def test_examples_of_verbs_and_compiled_functions_are_among_them():
     finder = doctest.DocTestFinder(exclude_empty=True)
     found = {test.name for name in MODULES for test in finder.find(importlib.import_module(name)) if test.examples}
-    assert {"dqlab.quantizers.verbs.encode", "dqlab.problems.verbs.value", "dqlab.counters.uniform"} <= found
+    assert {"dqlab.quantizers.verbs.encode", "dqlab.problems.verbs.value", "dqlab.streams.counters.uniform"} <= found

@@ -16,7 +16,8 @@ import pytest
 from matplotlib.backends.backend_svg import RendererSVG
 from matplotlib.figure import Figure
 
-from dqlab import _drawing, figures
+from dqlab import figures
+from dqlab.figures import _render as _drawing
 
 ALT = "Two curves fall; the lower one, 'DQ-GD', is as steep as GD & ends at 1e-6."
 

@@ -15,8 +15,8 @@ import pytest
 
 import dqlab as dq
 from dqlab import quantizers as dqq
-from dqlab._generic import generic, jit, plain
-from dqlab._kernel_files import folder, make_room
+from dqlab._jit._generic import generic, jit, plain
+from dqlab._jit.cache_files import folder, make_room
 
 from . import oracles
 
@@ -49,7 +49,7 @@ for name, algorithm in dq.algorithms.ALGORITHMS.items():
         run = algorithm(problem, Signs(2), steps=30, ranges=0.9 ** np.arange(30), record=())
         print(name, run.bits[-1], " ".join(f"{d:.9e}" for d in run.distance))
 print(dq.quantizers.send(Signs(2), [0.3, -0.3]).nbits)
-compiled = [sig for sig in dq.algorithms.method.loop.signatures if str(sig[0]).startswith("DQGD(")]
+compiled = [sig for sig in dq.algorithms._engine.method.loop.signatures if str(sig[0]).startswith("DQGD(")]
 print(len(compiled), file=__import__("sys").stderr)
 """
 
@@ -83,7 +83,7 @@ def test_a_kernel_runs_again_exactly_while_its_sources_are_the_same(tmp_path):
     import numpy as np, dqlab as dq
     problem = dq.problems.random_spectrum(4.0, dq.stream(0, "problem"), n=4)
     run = dq.algorithms.dq_gd(problem, dq.quantizers.UniformScalar(16, 4), steps=5)
-    print(run.distance.tolist(), sum(dq.algorithms.method.loop.stats.cache_hits.values()))
+    print(run.distance.tolist(), sum(dq.algorithms._engine.method.loop.stats.cache_hits.values()))
     """
 
     def run(copy, cache="cache", **more):
@@ -393,7 +393,7 @@ def test_kernels_are_kept_only_for_classes_that_another_process_finds():
     """A namedtuple that a function makes says nothing of where it was made; its kernel would come back for a class that is no more."""
     from collections import namedtuple
 
-    from dqlab._kernels import _is_kept
+    from dqlab._jit.cache import _is_kept
 
     assert not _is_kept(namedtuple("Coin", ["dim"])) and _is_kept(dq.quantizers.UniformScalar)
 
@@ -409,7 +409,7 @@ def test_no_two_processes_name_machine_code_alike():
 
 def test_python_runs_the_source_of_what_only_compiled_code_calls():
     """Numba has no function for Python then, and calling none would end the process: here, and where a class has travelled to."""
-    from dqlab import travel
+    from dqlab.lab import pickling as travel
 
     @jit(inner=True)
     def double(x):

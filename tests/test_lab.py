@@ -23,9 +23,9 @@ from hypothesis import strategies as st
 from scipy import stats
 
 from dqlab import jit, streams
-from dqlab.fingerprint import fingerprint, qualified_name
 from dqlab.lab import SweepWarning, TrialStream, sweep
-from dqlab.results import Sweep, frame_of, rows_to_text
+from dqlab.lab.fingerprint import fingerprint, qualified_name
+from dqlab.lab.results import Sweep, frame_of, rows_to_text
 
 ROOT = Path(__file__).resolve().parent.parent
 quiet = functools.partial(sweep, progress=False)
@@ -695,7 +695,7 @@ def test_fingerprint_sees_registered_kernels_and_own_modules(tmp_path, monkeypat
 def test_fingerprint_is_the_same_in_every_process(tmp_path):
     script = tmp_path / "script.py"
     script.write_text(
-        "from dqlab.fingerprint import fingerprint\n"
+        "from dqlab.lab.fingerprint import fingerprint\n"
         "def f(x): return x in {'a', 'b', 'c'} or [y for y in x]\n"
         "print(fingerprint(f))\n"
     )

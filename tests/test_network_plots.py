@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 
 from dqlab import figures, network_plots
-from dqlab._layouts import layout, links
+from dqlab.figures._layouts import layout, links
 
 ALT = "Twelve nodes on a circle, each linked with its two neighbours."
 

@@ -24,8 +24,8 @@ EVERY_FEATURE = """
 from typing import NamedTuple
 import numba, numpy as np, dqlab as dq
 from dqlab import _linking, travel
-from dqlab._borrowing import borrowed
-from dqlab.algorithms.wire import empty_wire
+from dqlab._jit._borrowing import borrowed
+from dqlab.algorithms._engine.wire import empty_wire
 
 _linking.LARGE = 0
 
@@ -140,7 +140,7 @@ norm = numba.njit(lambda x: np.sqrt(np.sum(x * x)))
 norm(np.ones(3))
 print(norm.inspect_llvm(norm.signatures[0]))
 """
-    imports = ("", "import dqlab.algorithms, dqlab.lab, dqlab.travel")
+    imports = ("", "import dqlab.algorithms, dqlab.lab, dqlab.lab.pickling")
     alone, beside = (run_python(code.format(line), tmp_path).stdout for line in imports)
     addresses = r"(pickledata|picklebuf)\.\d+|0x[0-9a-f]+"
     assert "define" in alone and re.sub(addresses, "", alone) == re.sub(addresses, "", beside)
@@ -155,7 +155,7 @@ modules = [module for name, module in sys.modules.items() if name.partition(".")
 classes = [value for module in modules for value in vars(module).values() if isinstance(value, type)]
 before = [(owner, dict(vars(owner))) for owner in modules + classes]
 
-import dqlab as dq, dqlab.algorithms, dqlab.lab, dqlab.travel
+import dqlab as dq, dqlab.algorithms, dqlab.lab, dqlab.lab.pickling
 dq.jit(lambda x: x + 1, cache=True)(1)
 with contextlib.suppress(numba.TypingError):
     dq.jit(lambda x: x.missing)(1)

@@ -14,7 +14,7 @@ from scipy.optimize import minimize
 
 import dqlab as dq
 from dqlab import problems
-from dqlab._generic import unchecked
+from dqlab._jit._generic import unchecked
 from dqlab.problems import Gain, LpBall, certified, conjugate, project, query, value
 from dqlab.problems.certified import certified_minimum, certified_smooth_minimum
 

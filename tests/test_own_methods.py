@@ -7,8 +7,8 @@ import pytest
 
 import dqlab as dq
 from dqlab import algorithms, problems
-from dqlab.algorithms import execution
-from dqlab.algorithms.method import transmit_exactly
+from dqlab.algorithms._engine import execution
+from dqlab.algorithms._engine.method import transmit_exactly
 
 from .examples import problem
 

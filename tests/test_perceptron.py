@@ -12,11 +12,11 @@ from scipy.special import expit
 
 import dqlab as dq
 from dqlab import problems
-from dqlab._generic import unchecked
-from dqlab.algorithms import decentralised
-from dqlab.algorithms.decentralised import checked_start
-from dqlab.problems import perceptron_passes as passes
+from dqlab._jit._generic import unchecked
+from dqlab.algorithms._engine import decentralised
+from dqlab.algorithms._engine.decentralised import checked_start
 from dqlab.problems.decentralised import draw
+from dqlab.problems.neural import perceptron_passes as passes
 from dqlab.streams import key
 
 from . import oracles

@@ -7,7 +7,7 @@ from scipy.special import expit
 
 import dqlab as dq
 from dqlab import problems
-from dqlab._generic import plain
+from dqlab._jit._generic import plain
 
 from . import oracles
 from .examples import APART, PROBLEMS, problem

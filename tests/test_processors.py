@@ -11,11 +11,12 @@ import numpy as np
 import pytest
 
 import dqlab as dq
-from dqlab import _mixing, _vectors
 from dqlab import quantizers as dqq
+from dqlab._jit import simd as _vectors
 from dqlab.problems.several import quadratics
-from dqlab.quantizers import rounding
+from dqlab.quantizers._simd import rounding
 from dqlab.quantizers.norms import euclidean_norm, norm_and_largest
+from dqlab.streams import _splitmix as _mixing
 
 DIM = 3 * 4096 + 77  # whole blocks, and a rest
 
@@ -38,7 +39,7 @@ def digests():
 
 @pytest.mark.slow
 def test_the_simplest_processor_sends_and_reads_the_same_bits():
-    program = "import json, dqlab._vectors as v, tests.test_processors as t; print(json.dumps([v.WIDE, t.digests()]))"
+    program = "import json, dqlab._jit.simd as v, tests.test_processors as t; print(json.dumps([v.WIDE, t.digests()]))"
     simplest = os.environ | {"NUMBA_CPU_NAME": "generic", "NUMBA_CPU_FEATURES": ""}
     command = [sys.executable, "-c", program]
     printed = subprocess.check_output(command, env=simplest, cwd=Path(__file__).parent.parent)

@@ -14,7 +14,7 @@ import pytest
 
 import dqlab as dq
 from dqlab import quantizers as dqq
-from dqlab import ranking
+from dqlab.comparison import ranking
 
 EF21 = dq.algorithms.EF21
 PROBLEM = dq.problems.random_spectrum(10.0, dq.stream(0, "problem"), n=8)

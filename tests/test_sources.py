@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from dqlab import sources
-from dqlab.outlines import outline
-from dqlab.sources import reached
+from dqlab._provenance import sources
+from dqlab._provenance.ast_summary import outline
+from dqlab._provenance.sources import reached
 
 ROOT = Path(__file__).resolve().parent.parent
 

@@ -6,8 +6,9 @@ import sys
 
 import pytest
 
-from dqlab import _kernel_files, store
-from dqlab.store import Store, write_atomically
+from dqlab._jit import cache_files as _kernel_files
+from dqlab.lab import store
+from dqlab.lab.store import Store, write_atomically
 
 MANIFEST = {
     "seed": 1,

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from hypothesis.extra import numpy as arrays
 
 from dqlab.lab import Sweep, sweep
-from dqlab.results import Failure, frame_of, rows_to_text
+from dqlab.lab.results import Failure, frame_of, rows_to_text
 
 STORED = Path(__file__).parent / "stored"
 EXPERIMENTS = STORED.parent.parent / "dqlab" / "experiments"

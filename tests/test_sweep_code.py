@@ -9,8 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from dqlab import running, sources
+from dqlab._provenance import sources
 from dqlab.lab import Sweep, sweep
+from dqlab.lab import loaded_code as running
 
 ROOT = Path(__file__).resolve().parent.parent
 quiet = functools.partial(sweep, grid={}, trials=1, seed=0, progress=False)
@@ -257,7 +258,7 @@ def test_what_a_process_runs_is_told_from_what_its_files_say(project):
 def test_algorithms_that_share_a_class_are_told_apart():
     """A trial that holds another algorithm is another trial, though one class steps for both."""
     from dqlab import algorithms
-    from dqlab.fingerprint import fingerprint
+    from dqlab.lab.fingerprint import fingerprint
 
     assert algorithms.quantimed_dsgd.py_func is algorithms.q_dsgd.py_func
     assert fingerprint(algorithms.quantimed_dsgd) != fingerprint(algorithms.q_dsgd)

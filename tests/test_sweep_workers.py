@@ -16,9 +16,10 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from dqlab import lab, travel
+from dqlab import lab
 from dqlab.lab import Sweep, SweepWarning
-from dqlab.running import OtherSources
+from dqlab.lab import pickling as travel
+from dqlab.lab.loaded_code import OtherSources
 
 ROOT = Path(__file__).resolve().parents[1]
 TIMEOUT = 240  # seconds; only reached by a hang
@@ -178,7 +179,7 @@ def meet(stream, folder, together, data=None):
 @pytest.mark.parametrize("size", [1, 100_000], ids=["no data", "shared data"])
 def test_a_cluster_that_starts_late_and_grows_is_used_fully(tmp_path, monkeypatch, recwarn, size):
     with open_cluster(0, 2, processes=False) as client:
-        monkeypatch.setattr("dqlab._cluster._WARN_AFTER", 0)
+        monkeypatch.setattr("dqlab.lab.dask_backend._WARN_AFTER", 0)
         trial = functools.partial(meet, folder=str(tmp_path), together=8, data=np.ones(size))
         result = start(sweep, trial, {}, trials=24, backend="dask")
         wait_until(lambda: result.done() or any("start some: dask worker" in str(w.message) for w in recwarn))

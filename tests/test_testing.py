@@ -7,7 +7,7 @@ import pytest
 
 import dqlab as dq
 from dqlab import algorithms, testing
-from dqlab.algorithms import execution
+from dqlab.algorithms._engine import execution
 
 
 @pytest.fixture(autouse=True)

@@ -8,8 +8,8 @@ import pytest
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 
 from dqlab import figures
-from dqlab._ticks import LogLabels, LogTicks
-from dqlab.bands import bands
+from dqlab.figures._ticks import LogLabels, LogTicks
+from dqlab.figures.confidence_bands import bands
 
 LOWERED = str.maketrans("⁻⁰¹²³⁴⁵⁶⁷⁸⁹", "-0123456789")
 

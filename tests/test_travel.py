@@ -9,8 +9,8 @@ import numba
 import numpy as np
 import pytest
 
-from dqlab.running import OtherSources
-from dqlab.travel import Packer
+from dqlab.lab.loaded_code import OtherSources
+from dqlab.lab.pickling import Packer
 
 ROOT = Path(__file__).resolve().parent.parent
 
@@ -182,7 +182,7 @@ def test_registrations_from_another_module_arrive(tmp_path):
     (tmp_path / "coins.py").write_text(OWN_MODULE)
     (tmp_path / "kernels.py").write_text(OWN_KERNELS)
     environment = {**os.environ, "PYTHONPATH": f"{ROOT}{os.pathsep}{tmp_path}"}
-    pack = "import sys, pickle, kernels, coins; from dqlab.travel import Packer; sys.stdout.buffer.write(pickle.dumps(Packer().pack(coins.Coin(3))))"
+    pack = "import sys, pickle, kernels, coins; from dqlab.lab.pickling import Packer; sys.stdout.buffer.write(pickle.dumps(Packer().pack(coins.Coin(3))))"
     unpack = "import sys, pickle, dqlab as dq; coin = pickle.load(sys.stdin.buffer).open(); print(coin, dq.quantizers.alphabet(coin))"
     parcel = subprocess.run([sys.executable, "-c", pack], env=environment, capture_output=True, check=True).stdout
     opened = subprocess.run([sys.executable, "-c", unpack], env=environment, capture_output=True, input=parcel)

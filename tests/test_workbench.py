@@ -8,7 +8,7 @@ import pytest
 
 import dqlab as dq
 from dqlab import algorithms, workbench
-from dqlab.algorithms import execution
+from dqlab.algorithms._engine import execution
 from dqlab.workbench import kept, live
 
 EASY = "easy: κ = 10, 30 numbers"

@@ -19,7 +19,7 @@ import joblib
 import nbformat
 from nbformat import NotebookNode
 
-from dqlab.sources import reached
+from dqlab._provenance.sources import reached
 
 ROOT = Path(__file__).resolve().parents[2]
 STATES = 3  # of every chapter

@@ -9,7 +9,7 @@ from llvmlite import ir
 from numba.core import cgutils, types
 from numba.extending import lower_builtin, type_callable
 
-from .._generic import jit
+from ._generic import jit
 
 SOURCE = hashlib.blake2b(Path(__file__).read_bytes(), digest_size=8).hexdigest()
 TICKS = 1_000 if sys.platform == "win32" else 1_000_000  # C's CLOCKS_PER_SEC

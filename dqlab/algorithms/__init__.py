@@ -1,13 +1,16 @@
 """Algorithms: each is the paper's box, compiled, behind a function that fills in what the theorem prescribes."""
 
+from .._aliases import import_moved
+from ._engine.averaged import AveragedRun
+from ._engine.decentralised_run import DecentralisedRun
+from ._engine.run import ALGORITHMS, Run
+from ._engine.sparse_run import SparseRun
 from .adagrad import cmd_adagrad, prox_gd, rda_adagrad
 from .any_momentum import dq_fixed_momentum, dq_tmm, fixed_momentum, tmm
 from .asynchronous import async_dsgd, event_clock
-from .averaged import AveragedRun
 from .choco import choco_gossip, choco_sgd
 from .compressed import DIANA, EF21, MARINA, MajorityVote
 from .consensus import gossip
-from .decentralised_run import DecentralisedRun
 from .gradient_descent import dq_gd, dq_gd_varying, ef_gd, gd, nq_gd
 from .last_error import dq_momentum
 from .mirror import mirror_descent
@@ -15,9 +18,7 @@ from .mirror_maps import mirror_exponent
 from .momentum import agd, dq_agd, dq_hb, hb
 from .quantimed import dsgd, q_dsgd, quantimed_dsgd
 from .ranges import own_norm_ranges, own_norm_workers_ranges
-from .run import ALGORITHMS, Run
 from .schedules import at_horizons, convex_schedule, critical_epsilon, nonconvex_schedule
-from .sparse_run import SparseRun
 from .subgradients import psgd
 from .workers import ef21_workers, nq_gd_workers
 
@@ -68,3 +69,8 @@ __all__ = [
     "rda_adagrad",
     "tmm",
 ]
+
+
+def __getattr__(name: str) -> object:
+    """Modules that were released here and have moved into a subpackage."""
+    return import_moved(__name__, name)

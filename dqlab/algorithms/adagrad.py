@@ -4,13 +4,13 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from .arguments import checked_point, shares_options
-from .method import first, method
-from .parameter_server import listen, push, serve
+from ._engine.arguments import checked_point, shares_options
+from ._engine.method import first, method
+from ._engine.parameter_server import listen, push, serve
+from ._engine.run import algorithm
+from ._engine.sparse_run import SparseRun
+from ._engine.sparse_setting import SINGULAR, above_zero, begin, execute
 from .proximal_steps import Dual, Mirror, move, select
-from .run import algorithm
-from .sparse_run import SparseRun
-from .sparse_setting import SINGULAR, above_zero, begin, execute
 
 
 @method

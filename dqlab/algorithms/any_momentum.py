@@ -16,11 +16,11 @@ import numpy as np
 
 from .. import _checks
 from ..problems import gradient
-from .execution import execute
-from .method import method, transmit
+from ._engine.execution import execute
+from ._engine.method import method, transmit
+from ._engine.run import algorithm, start
 from .momentum import checked_momentum, ranges_along, refuse_other
 from .ranges import tmm_path
-from .run import algorithm, start
 
 
 @method

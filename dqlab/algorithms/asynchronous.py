@@ -9,12 +9,12 @@ from ..clock import DigitLink, PeerLink
 from ..networks.mixing import add_neighbours
 from ..problems import sample_gradient
 from ..quantizers import nbits
-from .arguments import checked_link, shares_options
-from .decentralised import NOTHING, begin, checked_nodes, drawn_speeds, run_nodes
-from .decentralised_run import DecentralisedRun
-from .method import method
+from ._engine.arguments import checked_link, shares_options
+from ._engine.decentralised import NOTHING, begin, checked_nodes, drawn_speeds, run_nodes
+from ._engine.decentralised_run import DecentralisedRun
+from ._engine.method import method
+from ._engine.run import algorithm
 from .node_by_node import take_step
-from .run import algorithm
 
 
 @method

@@ -5,15 +5,15 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .._generic import jit
+from .._jit._generic import jit
 from ..networks import mix_neighbours
 from ..problems import sample_gradients
-from .arguments import shares_options
+from ._engine.arguments import shares_options
+from ._engine.decentralised import begin, broadcast, run_rounds
+from ._engine.decentralised_run import DecentralisedRun
+from ._engine.method import first, method, step
+from ._engine.run import algorithm
 from .consensus import begin_gossip, of_talk_alone
-from .decentralised import begin, broadcast, run_rounds
-from .decentralised_run import DecentralisedRun
-from .method import first, method, step
-from .run import algorithm
 
 
 @method

@@ -9,9 +9,9 @@ from typing import NamedTuple
 
 import numpy as np
 
-from .._arrays import sum_of_rows
+from .._jit._arrays import sum_of_rows
 from ..problems import worker_gradient, workers
-from .method import method, transmit, transmit_exactly
+from ._engine.method import method, transmit, transmit_exactly
 
 
 @method

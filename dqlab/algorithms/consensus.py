@@ -7,13 +7,13 @@ import numpy as np
 from .. import _checks
 from ..networks import mix_neighbours
 from ..problems import gradient, value
-from .arguments import shares_options
-from .decentralised import NOTHING, begin, broadcast, run_rounds
-from .decentralised_run import DecentralisedRun
-from .method import method
+from ._engine.arguments import shares_options
+from ._engine.decentralised import NOTHING, begin, broadcast, run_rounds
+from ._engine.decentralised_run import DecentralisedRun
+from ._engine.method import method
+from ._engine.run import algorithm
 from .node_by_node import take_step
 from .quantimed import QuanTimedDSGD
-from .run import algorithm
 from .schedules import warn_of_large_epsilon
 
 

@@ -10,10 +10,10 @@ import numpy as np
 from .. import _checks
 from ..problems import gradient
 from ..quantizers import relative_radius
-from .execution import execute
-from .method import method, transmit
+from ._engine.execution import execute
+from ._engine.method import method, transmit
+from ._engine.run import algorithm, start, warn_unless
 from .ranges import contraction, dq_gd_ranges, ef_gd_ranges, nq_gd_ranges
-from .run import algorithm, start, warn_unless
 
 
 @method

@@ -12,10 +12,10 @@ import numpy as np
 from ..problems import gradient
 from ..quantizers import own_norm_cells, relative_radius
 from . import any_momentum, momentum
-from .execution import execute
-from .method import method, transmit
+from ._engine.execution import execute
+from ._engine.method import method, transmit
+from ._engine.run import algorithm, start, warn_unless
 from .ranges import agd_path, dq_momentum_ranges, hb_path, own_norm_ranges, tmm_path
-from .run import algorithm, start, warn_unless
 
 
 @method

@@ -5,10 +5,10 @@ from typing import NamedTuple
 
 from .._checks import positive
 from ..problems import query
-from .averaged import AveragedRun, begin, run_averaged
-from .method import method, transmit
+from ._engine.averaged import AveragedRun, begin, run_averaged
+from ._engine.method import method, transmit
+from ._engine.run import algorithm
 from .mirror_maps import mirror, mirror_exponent, mirror_project
-from .run import algorithm
 from .subgradients import PSGD
 
 

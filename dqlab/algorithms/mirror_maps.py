@@ -4,8 +4,8 @@ import math
 
 import numpy as np
 
-from .._arrays import copy_to
-from .._generic import jit
+from .._jit._arrays import copy_to
+from .._jit._generic import jit
 from ..problems.lp_ball import meet_sphere, norm_of, shrink
 
 MOST, CLOSE = 100, 1e-15

@@ -9,13 +9,13 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .._generic import given_name
+from .._jit._generic import given_name
 from ..problems import gradient
 from ..quantizers import relative_radius
-from .execution import execute
-from .method import method, transmit
+from ._engine.execution import execute
+from ._engine.method import method, transmit
+from ._engine.run import algorithm, start, warn_unless
 from .ranges import agd_path, dq_momentum_ranges, hb_path
-from .run import algorithm, start, warn_unless
 
 
 @method

@@ -7,11 +7,11 @@ from typing import NamedTuple
 
 import numpy as np
 
-from .._generic import jit
+from .._jit._generic import jit
 from ..networks.mixing import add_neighbours
 from ..problems import sample_gradient
 from ..quantizers import quantize_rows
-from .method import method
+from ._engine.method import method
 
 
 @method

@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 import numpy as np
 
-from .._generic import generic, jit
-from .method import first
+from .._jit._generic import generic, jit
+from ._engine.method import first
 
 
 class Mirror(NamedTuple):

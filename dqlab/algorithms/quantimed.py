@@ -9,12 +9,12 @@ from ..clock import FixedBatch
 from ..networks import mix_neighbours
 from ..problems import sample_gradients
 from ..quantizers import variance_bound
-from .arguments import shares_options
-from .decentralised import begin, broadcast, run_rounds
-from .decentralised_run import DecentralisedRun
-from .method import method
+from ._engine.arguments import shares_options
+from ._engine.decentralised import begin, broadcast, run_rounds
+from ._engine.decentralised_run import DecentralisedRun
+from ._engine.method import method
+from ._engine.run import algorithm
 from .node_by_node import NodeByNode, take_step
-from .run import algorithm
 from .schedules import step_sizes
 
 

@@ -8,7 +8,7 @@ import functools
 
 import numpy as np
 
-from .._generic import jit
+from .._jit._generic import jit
 from ..quantizers import own_norm_cells
 
 LEAST, LARGEST = 1e-150, 1e150  # their squares are neither 0 nor infinite

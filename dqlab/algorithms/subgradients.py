@@ -5,9 +5,9 @@ from typing import NamedTuple
 
 from .._checks import positive
 from ..problems import project, query
-from .averaged import AveragedRun, begin, run_averaged
-from .method import method, transmit
-from .run import algorithm
+from ._engine.averaged import AveragedRun, begin, run_averaged
+from ._engine.method import method, transmit
+from ._engine.run import algorithm
 
 
 @method

@@ -7,12 +7,12 @@ import numpy as np
 from .. import _checks
 from ..problems import MeanOfProblems, worker_gradient, workers
 from ..quantizers import rate, relative_radius
+from ._engine.execution import execute, one_each
+from ._engine.method import method, transmit
+from ._engine.run import algorithm, start
 from .compressed import EF21
-from .execution import execute, one_each
-from .method import method, transmit
 from .momentum import checked_momentum, refuse_other
 from .ranges import contraction, ef21_workers_ranges, nq_gd_workers_ranges
-from .run import algorithm, start
 
 
 @method

@@ -4,7 +4,7 @@ import numpy as np
 from numba import prange
 
 from .. import _checks
-from .._generic import jit, on_cores
+from .._jit._generic import jit, on_cores
 from .message import Message, check_codes, check_message
 from .planes import BLOCK, pack_block, unpack_block
 

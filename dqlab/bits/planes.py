@@ -8,8 +8,8 @@ import numpy as np
 from llvmlite import ir
 from numba.core import cgutils, types
 
-from .._generic import jit
-from .._vectors import BYTE, COMPILED, INT, call, every, in_registers, pointer, prefetch
+from .._jit._generic import jit
+from .._jit.simd import BYTE, COMPILED, INT, call, every, in_registers, pointer, prefetch
 
 BLOCK = 4096  # codes whose bits are laid out together: a block fits in the L1 cache
 RUNS = 8

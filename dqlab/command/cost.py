@@ -40,25 +40,25 @@ def bits(quantizer: str | None, options: tuple[str, ...], dim: int, up: float | 
     """What a message of a QUANTIZER costs."""
     import inspect
 
-    from .. import recipes
+    from ..comparison import specs
     from ..quantizers import nbits
 
     known = {"dim": dim, "bound": 1.0}
     try:
         if quantizer is not None:
             entry = {"kind": quantizer, **dict(option(text) for text in options)}
-            chosen = [recipes.part(entry, ["quantizer"], recipes.QUANTIZERS, known)]
+            chosen = [specs.part(entry, ["quantizer"], specs.QUANTIZERS, known)]
         else:
             needs = {
                 name: {key for key, one in inspect.signature(make).parameters.items() if one.default is one.empty}
-                for name, make in recipes.QUANTIZERS.items()
+                for name, make in specs.QUANTIZERS.items()
             }
             chosen = [
-                recipes.part(name, ["quantizer"], recipes.QUANTIZERS, known)
+                specs.part(name, ["quantizer"], specs.QUANTIZERS, known)
                 for name, missing in needs.items()
                 if missing <= set(known) and "dim" in missing
             ]
-    except recipes.Unclear as error:
+    except specs.Unclear as error:
         raise click.UsageError(f"{'.'.join(error.place[1:]) or error.place[0]}: {error.reason}") from error
     width = max(len(str(one)) for one in chosen)
     for size, one in sorted((int(nbits(one)), str(one)) for one in chosen):

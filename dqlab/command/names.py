@@ -15,20 +15,20 @@ KINDS = ("methods", "quantizers", "problems", "data")
 @click.argument("kind", type=click.Choice(KINDS, case_sensitive=False), required=False)
 def known(kind: str | None) -> None:
     """Methods, quantizers, problems and data sets, with their options."""
-    from .. import recipes
+    from ..comparison import specs
     from ..data import names
 
     for one in KINDS if kind is None else (kind,):
         click.secho(one.capitalize(), bold=True)
         if one == "methods":
-            tell(recipes.METHODS, {"problem", "oracle", "steps", "seed", "quantizer", "quantizers", "uplink"})
+            tell(specs.METHODS, {"problem", "oracle", "steps", "seed", "quantizer", "quantizers", "uplink"})
         elif one == "quantizers":
-            tell(recipes.QUANTIZERS, {"dim"})
+            tell(specs.QUANTIZERS, {"dim"})
         elif one == "problems":
-            tell(recipes.GENERATED, {"rng"})
+            tell(specs.GENERATED, {"rng"})
             click.secho("Problems of data, with data = NAME or file = PATH", bold=True)
-            tell(recipes.OF_DATA, {"A", "X", "b", "y", "rng"})
-            click.echo(f"  With file: {' '.join(f'[{name}]' for name in recipes.READING)}")
+            tell(specs.OF_DATA, {"A", "X", "b", "y", "rng"})
+            click.echo(f"  With file: {' '.join(f'[{name}]' for name in specs.READING)}")
         else:
             for name, row in names().iterrows():
                 shape = " x ".join("?" if size is None else f"{size:,}" for size in row["shape"])

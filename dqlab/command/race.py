@@ -71,8 +71,8 @@ def run(file: Path, out: Path | None, resume: bool, cluster: str | None, jobs: i
     store = out / "trials"
     if store.exists() and not resume:
         raise Refused(f"{out} has results. Go on with them by --resume, or name another folder with --out")
-    from .. import experiment_files
-    from ..running import OtherSources
+    from ..comparison import experiment_files
+    from ..lab.loaded_code import OtherSources
 
     with plain_warnings():
         try:

@@ -7,6 +7,8 @@ from contextlib import contextmanager
 import numpy as np
 from scipy.stats import norm
 
+from .._aliases import MOVED  # noqa: F401  (released here)
+
 
 def close(got, expected, name, rtol=1e-7, atol=1e-9):
     """Assert that `got` is `expected`, number by number.
@@ -146,11 +148,6 @@ def unbiased(draw, mean, draws, name, error=1e-6):
     )
 
 
-MOVED = {
-    "dqlab.quantizers.selected": "dqlab.quantizers.masks"
-}  # graders that were handed out name the file of their time
-
-
 @contextmanager
 def without(*modules):
     """Context in which no function that these modules define may be called: an answer has to be the student's own.
@@ -172,7 +169,7 @@ def without(*modules):
     >>> with checks.without("dqlab.bits.message"):
     ...     _ = dq.stream(0, "own")
     """
-    called, files = set(), {importlib.import_module(MOVED.get(name, name)).__file__: name for name in modules}
+    called, files = set(), {importlib.import_module(name).__file__: name for name in modules}
 
     def watch(frame, event, _):
         if event == "call" and frame.f_code.co_filename in files:

@@ -7,7 +7,7 @@ import unicodedata
 from pathlib import Path
 
 from .. import tables
-from ..store import write_atomically
+from ..lab.store import write_atomically
 from .marks import Grade, Mark
 
 COLUMNS = ("student", "question", "points", "comment")

@@ -20,8 +20,8 @@ from typing import NamedTuple
 from joblib import Parallel, cpu_count, delayed
 from tqdm import tqdm
 
-from ..sources import SOURCE_DIGEST
-from ..store import write_atomically
+from .._provenance.sources import SOURCE_DIGEST
+from ..lab.store import write_atomically
 from . import answers, autograder, by_hand, class_list, launch, marks, notebooks, reports, sandbox, stops, submissions
 
 REFERENCE = "reference"

@@ -12,9 +12,9 @@ import secrets
 import sys
 from pathlib import Path
 
+from .._provenance.sources import SOURCE_DIGEST
 from ..coursework.challenge import baselines, keep, pictures, rules, scoring, sources
-from ..sources import SOURCE_DIGEST
-from ..store import write_atomically
+from ..lab.store import write_atomically
 from . import contestants, sandbox
 from .by_hand import plain
 

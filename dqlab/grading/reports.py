@@ -7,7 +7,7 @@ import json
 import re
 from pathlib import Path
 
-from ..store import write_atomically
+from ..lab.store import write_atomically
 from . import feedback, marking
 from .by_hand import plain
 

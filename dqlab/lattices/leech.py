@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from .._generic import jit
+from .._jit._generic import jit
 from .golay import column, generators, golay, hexacode
 from .shells import Coset, Shells
 from .verbs import nearest_batch, parity_costs, round_but

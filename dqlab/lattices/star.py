@@ -11,7 +11,7 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .._generic import jit
+from .._jit._generic import jit
 from .shells import Coset, Shells
 from .verbs import coordinates_batch, nearest_batch, place_batch
 

@@ -8,7 +8,7 @@ import math
 import numpy as np
 
 from .. import _checks
-from .._generic import generic, jit
+from .._jit._generic import generic, jit
 
 LANES = 64  # columns of a batch
 

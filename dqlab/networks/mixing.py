@@ -5,7 +5,7 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .._generic import generic, jit
+from .._jit._generic import generic, jit
 
 TOLERANCE = 1e-9  # of sums, of symmetry and of lambda_n > -1
 DENSE = 200  # up to this number of nodes all eigenvalues are computed at once

@@ -1,8 +1,8 @@
 """Objectives with their L, mu and minimiser, and the papers' hard instances."""
 
+from .._aliases import import_moved
 from .chain import NesterovChain, nesterov_chain
 from .classification import Hinge, LogisticOracle
-from .convolutional import ConvNet
 from .decentralised import node_gradients, node_values, sample_gradient, sample_gradients, worker_gradient, workers
 from .decentralised_logistic import DecentralisedLogistic
 from .decentralised_quadratics import DecentralisedQuadratics
@@ -15,10 +15,11 @@ from .least_squares import LeastSquares, SparseLeastSquares
 from .logistic import Logistic
 from .lp_ball import LpBall, conjugate, project
 from .mean import MeanOfProblems
-from .on_jax import JaxConvNet, JaxPerceptron
+from .neural.convolutional import ConvNet
+from .neural.on_jax import JaxConvNet, JaxPerceptron
+from .neural.perceptron import Perceptron
 from .oracles import AbsoluteRegression
 from .penalty import Penalty
-from .perceptron import Perceptron
 from .verbs import gradient, query, value
 
 __all__ = [
@@ -65,3 +66,8 @@ __all__ = [
     "workers",
     "worst_case_quadratic",
 ]
+
+
+def __getattr__(name: str) -> object:
+    """Modules that were released here and have moved into a subpackage."""
+    return import_moved(__name__, name)

@@ -5,7 +5,7 @@ from typing import Any
 import numpy as np
 
 from .. import _checks
-from .._generic import jit
+from .._jit._generic import jit
 from ..streams import key
 from .decentralised import draw
 from .rows import add_mean_slope, add_row, mean_loss, row_times, slope

@@ -13,8 +13,8 @@ and it has the verbs ``value`` and ``gradient`` of f, and those here. Every othe
 import numpy as np
 
 from .. import _checks
-from .._arrays import copy_to
-from .._generic import generic, jit
+from .._jit._arrays import copy_to
+from .._jit._generic import generic, jit
 from ..streams import stream, uniform
 from .verbs import gradient, point
 

@@ -3,7 +3,7 @@
 import numpy as np
 
 from .. import _checks
-from .._arrays import aligned
+from .._jit._arrays import aligned
 from .least_squares import LeastSquares
 from .mean import MeanOfProblems
 

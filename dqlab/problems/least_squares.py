@@ -6,9 +6,9 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .._arrays import aligned
-from .._generic import jit
-from .._vectors import COMPILED
+from .._jit._arrays import aligned
+from .._jit._generic import jit
+from .._jit.simd import COMPILED
 from ..tables import frames
 from .gram_vectors import add_product
 from .own import problem

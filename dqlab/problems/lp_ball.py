@@ -7,7 +7,7 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .._generic import generic, jit
+from .._jit._generic import generic, jit
 
 
 class _Fields(NamedTuple):

@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from .._arrays import copy_to
+from .._jit._arrays import copy_to
 from ..streams import key
 from .decentralised import MeanOfWorkers
 from .least_squares import LeastSquares

@@ -2,8 +2,8 @@
 
 import inspect
 
+from .batches import batch_gradient, batch_loss
 from .decentralised import sample_gradient, sample_gradients, worker_gradient, worker_value, workers
-from .network import batch_gradient, batch_loss
 from .rows import loss, slope
 from .verbs import gradient, query, value
 

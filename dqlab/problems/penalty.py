@@ -5,7 +5,7 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .._generic import jit
+from .._jit._generic import jit
 from ..networks import mix_neighbours
 from ..networks.mixing import checked_mixing
 from .decentralised import node_gradients, node_values

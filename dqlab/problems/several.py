@@ -6,8 +6,8 @@ from typing import Any
 
 import numpy as np
 
-from .._arrays import zeros_aligned
-from .._generic import jit
+from .._jit._arrays import zeros_aligned
+from .._jit._generic import jit
 from .gram_vectors import POINTS, many_quadratics
 from .least_squares import LeastSquares
 from .mean import MeanOfProblems

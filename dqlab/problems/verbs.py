@@ -3,7 +3,7 @@
 import numpy as np
 
 from .. import _checks
-from .._generic import generic
+from .._jit._generic import generic
 from ..streams import stream
 
 

@@ -1,5 +1,6 @@
 """Quantizers: plain data and compiled verbs that meet in a finite alphabet of codes."""
 
+from .._aliases import import_moved
 from .ball import Ball
 from .codebook import Codebook
 from .coordinate_uniform import CoordinateUniform
@@ -139,3 +140,8 @@ __all__ = [
     "variance_bound",
     "walsh_hadamard",
 ]
+
+
+def __getattr__(name: str) -> object:
+    """Modules that were released here and have moved into a subpackage."""
+    return import_moved(__name__, name)

@@ -6,8 +6,8 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
-from .._arrays import copy_to, sum_of_rows
-from .._generic import jit
+from .._jit._arrays import copy_to, sum_of_rows
+from .._jit._generic import jit
 from ..bits import check_message, int_to_message, message_to_int
 from ..lattices import unit_ball
 from ..lattices.verbs import coordinates_batch, nearest_batch, place_batch

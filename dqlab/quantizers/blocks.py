@@ -10,8 +10,8 @@ import struct
 import numpy as np
 from numba import prange
 
-from .._borrowing import borrowed
-from .._generic import generic, jit, on_cores, plain
+from .._jit._borrowing import borrowed
+from .._jit._generic import generic, jit, on_cores, plain
 from ..bits import DecodeError, Message, check_message
 from ..bits.fixed import SERIAL_BELOW, pack_tail, put_bits, unpack_tail
 from ..bits.planes import BLOCK, pack_block, unpack_block, unpack_bytes

@@ -6,17 +6,17 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
-from .._generic import jit
-from .._vectors import COMPILED, WIDE
+from .._jit._generic import jit
+from .._jit.simd import COMPILED, WIDE
 from ..bits import check_message
-from ..counters import counter, words
+from ..streams.counters import counter, words
 from . import blocks, even_levels
+from ._simd.rounding import FEW, TOGETHER, round_drawn
 from .blocks import any_above
 from .domains import count_outside, cube, in_cube, slack
 from .even_levels import decode_inside
 from .moments import stretch
 from .own import quantizer
-from .rounding import FEW, TOGETHER, round_drawn
 from .rows import rows_in_blocks
 from .verbs import takes_out
 

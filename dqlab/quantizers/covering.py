@@ -9,7 +9,7 @@ import math
 import numpy as np
 
 from .. import _checks
-from .._generic import generic, plain, unchecked
+from .._jit._generic import generic, plain, unchecked
 from ..streams import stream
 from .domains import domain, inside
 from .verbs import alphabet, length, quantize

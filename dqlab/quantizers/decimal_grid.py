@@ -6,7 +6,7 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
-from .._generic import jit
+from .._jit._generic import jit
 from ..streams import words
 from . import blocks
 from .coordinate_uniform import CoordinateUniform

@@ -6,7 +6,7 @@ import math
 import numpy as np
 
 from .. import _checks
-from .._generic import generic, jit
+from .._jit._generic import generic, jit
 from ..streams import stream
 
 

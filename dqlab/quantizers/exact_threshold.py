@@ -12,8 +12,8 @@ import numpy as np
 from numba import prange
 
 from .. import _checks
-from .._arrays import sum_of_rows
-from .._generic import jit, on_cores, plain
+from .._jit._arrays import sum_of_rows
+from .._jit._generic import jit, on_cores, plain
 from ..bits.fixed import BLOCK, SERIAL_BELOW
 from .blocks import PARTS, piece, pieces_of
 from .norms import LANES, largest

@@ -5,7 +5,7 @@ from collections import namedtuple
 
 import numpy as np
 
-from .._generic import jit
+from .._jit._generic import jit
 from ..bits import check_message, concatenate, split
 from .covering import covering_radius, dynamic_range, points
 from .domains import domain, overflows, room

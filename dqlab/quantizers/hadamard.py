@@ -9,11 +9,20 @@ import numpy as np
 from numba import prange
 
 from .. import _checks
-from .._arrays import empty_aligned
-from .._borrowing import borrowed
-from .._generic import jit, on_cores, plain
+from .._jit._arrays import empty_aligned
+from .._jit._borrowing import borrowed
+from .._jit._generic import jit, on_cores, plain
 from ..streams import words
-from .butterflies import SIGNS, TOGETHER, eight_runs, first_levels, first_levels_turned, four_runs, turn_signs, two_runs
+from ._simd.butterflies import (
+    SIGNS,
+    TOGETHER,
+    eight_runs,
+    first_levels,
+    first_levels_turned,
+    four_runs,
+    turn_signs,
+    two_runs,
+)
 
 BLOCK_BYTES = 1 << 14  # of a block, half of a first-level cache
 COLUMNS = 1 << 12  # of the last levels that go together, in the second-level cache

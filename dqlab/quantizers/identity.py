@@ -5,7 +5,7 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
-from .._arrays import copy_rows
+from .._jit._arrays import copy_rows
 from .masks import bits_of_some
 from .moments import stretch
 from .own import quantizer

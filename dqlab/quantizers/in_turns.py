@@ -6,8 +6,8 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
-from .._arrays import copy_at
-from .._generic import jit
+from .._jit._arrays import copy_at
+from .._jit._generic import jit
 from ..bits import radix_bits
 from .domains import count_outside
 from .own import quantizer

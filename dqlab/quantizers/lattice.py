@@ -6,8 +6,8 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
-from .._arrays import copy_to, sum_of_rows
-from .._generic import jit
+from .._jit._arrays import copy_to, sum_of_rows
+from .._jit._generic import jit
 from ..lattices import Cubic, named
 from ..lattices.verbs import LANES, coordinates_batch, nearest_batch, place_batch
 from .ball import HAIR, Ball, columns, shorten

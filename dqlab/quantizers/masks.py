@@ -7,8 +7,8 @@ So the scale of a tensor comes from its selected coordinates, and with all selec
 import numpy as np
 
 from .. import _checks
-from .._arrays import copy_to
-from .._generic import generic, given_name
+from .._jit._arrays import copy_to
+from .._jit._generic import generic, given_name
 from ..bits import (
     DecodeError,
     Message,

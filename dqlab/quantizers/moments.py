@@ -4,7 +4,7 @@ Assumption 2 of Reisizadeh et al. holds for no quantizer that is biased, as ever
 """
 
 from .. import _checks
-from .._generic import generic, given_name
+from .._jit._generic import generic, given_name
 from .domains import domain
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 from typing import Any
 
-from .._generic import Verb, register_methods
+from .._jit._generic import Verb, register_methods
 from . import blocks, covering, domains, masks, moments, rows, ternary, verbs
 
 VERBS = tuple(

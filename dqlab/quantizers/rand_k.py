@@ -5,7 +5,7 @@ from collections import namedtuple
 
 import numpy as np
 
-from .._arrays import copy_at
+from .._jit._arrays import copy_at
 from .covering import message_rate
 from .domains import count_outside
 from .moments import stretch

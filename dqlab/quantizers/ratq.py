@@ -7,8 +7,8 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
-from .._arrays import empty_aligned
-from .._generic import jit, on_cores
+from .._jit._arrays import empty_aligned
+from .._jit._generic import jit, on_cores
 from ..bits import DecodeError, Message, check_message
 from ..bits.message import largest_code
 from ..streams import key

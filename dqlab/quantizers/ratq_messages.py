@@ -7,8 +7,8 @@ The levels fill whole words, since N is a power of two and at least 64 here.
 import numpy as np
 from numba import prange
 
-from .._borrowing import borrowed
-from .._generic import jit, plain
+from .._jit._borrowing import borrowed
+from .._jit._generic import jit, plain
 from ..bits.fixed import pack_serial, unpack_serial
 from ..bits.planes import BLOCK
 from .blocks import PARTS, read_blocks, read_tail, write_blocks, write_tail

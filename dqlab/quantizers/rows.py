@@ -3,7 +3,7 @@
 import numpy as np
 
 from .. import _checks
-from .._generic import generic, plain, unchecked
+from .._jit._generic import generic, plain, unchecked
 from ..streams import key
 from .blocks import decode_block, encode_block
 from .domains import overflows, scale_for

@@ -14,7 +14,7 @@ from typing import Any
 import numpy as np
 
 from .. import _checks
-from .._generic import given_name
+from .._jit._generic import given_name
 
 ADVICE = {
     "rng": "pass rng=, one generator for all calls, such as dqlab.stream(0, 'encoder')",

@@ -7,13 +7,13 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .._arrays import copy_to
-from .._generic import jit
+from .._jit._arrays import copy_to
+from .._jit._generic import jit
 from ..bits import Message, check_message
 from . import blocks
+from ._simd.magnitudes import l1_norm
 from .covering import message_rate
 from .domains import is_plain_vector, scale_for
-from .magnitudes import l1_norm
 from .moments import stretch
 from .norms import LARGEST, NORMS
 from .own import quantizer

@@ -6,10 +6,10 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
-from .._generic import jit
+from .._jit._generic import jit
 from ..streams import key, uniform
+from ._simd.magnitudes import TOGETHER, l1_norm, sum_of_magnitudes
 from .covering import message_rate
-from .magnitudes import TOGETHER, l1_norm, sum_of_magnitudes
 from .moments import stretch
 from .norms import in_l1_ball, l1_ball
 from .own import quantizer

@@ -7,7 +7,7 @@ from numbers import Real
 import numpy as np
 
 from .. import _checks
-from .._generic import jit
+from .._jit._generic import jit
 from ..bits import (
     DecodeError,
     check_message,
@@ -26,8 +26,8 @@ from ..bits import (
     unrank_type,
 )
 from ..streams import key, uniform
+from ._simd.magnitudes import TOGETHER, sum_of_magnitudes
 from .covering import message_rate
-from .magnitudes import TOGETHER, sum_of_magnitudes
 from .moments import stretch
 from .norms import in_l1_ball, l1_ball
 from .own import quantizer

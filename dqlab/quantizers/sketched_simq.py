@@ -6,7 +6,7 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
-from .._generic import jit
+from .._jit._generic import jit
 from ..streams import key, uniform
 from .covering import message_rate
 from .norms import in_l1_ball, l1_ball

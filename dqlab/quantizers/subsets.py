@@ -2,7 +2,7 @@
 
 import numpy as np
 
-from .._generic import jit
+from .._jit._generic import jit
 from ..streams import mix, uniform, words
 
 SAMPLE = np.uint64(0x5851F42D4C957F2D)  # sets the draws of a subset apart from those of signs

@@ -8,8 +8,8 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .._arrays import copy_at
-from .._generic import generic, jit
+from .._jit._arrays import copy_at
+from .._jit._generic import generic, jit
 from ..bits import check_message
 from . import blocks, even_levels
 from .blocks import decode_block, last_number

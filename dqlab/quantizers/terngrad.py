@@ -8,8 +8,8 @@ import numpy as np
 from numba import prange
 
 from .. import _checks
-from .._borrowing import borrowed
-from .._generic import jit, on_cores
+from .._jit._borrowing import borrowed
+from .._jit._generic import jit, on_cores
 from ..bits.fixed import BLOCK, SERIAL_BELOW
 from ..streams import key, words
 from . import blocks, ternary

@@ -6,7 +6,7 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
-from .._generic import jit
+from .._jit._generic import jit
 from .coordinate_uniform import checked_levels
 from .covering import message_rate
 from .domains import overflows

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import numpy as np
 
 from .. import _checks
-from .._generic import given_name
+from .._jit._generic import given_name
 from ..streams import key, stream
 from .frames import Frame, frame_for
 

@@ -8,8 +8,8 @@ from typing import Any
 
 import numpy as np
 
-from ..bands import Curve, curves
 from ..comparison import compare, problem_of
+from ..figures.confidence_bands import Curve, curves
 from ..lab import Sweep, TrialStream, sweep
 from .fields import METHODS, PROBLEMS, STEPS, TRIED, entry
 

@@ -12,10 +12,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from .._widgets import build_mimebundle, read_upload
-from ..bands import bands
 from ..comparison import Comparison, compare, problem_of
 from ..explore import Control, Page, explore, frame
+from ..explore._widgets import build_mimebundle, read_upload
+from ..figures.confidence_bands import bands
 from ..lab import TrialStream
 from .fields import FIELDS, METHODS, PROBLEMS, entry
 from .kept import BUDGETS, UNITS, runs

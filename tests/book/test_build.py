@@ -15,8 +15,9 @@ import psutil
 import pytest
 import running
 
-from dqlab import _pages, quantizers, sources
-from dqlab.explore import explore
+from dqlab import quantizers
+from dqlab._provenance import sources
+from dqlab.explore import _pages, explore
 
 from ..conftest import ROOT
 

@@ -2,8 +2,8 @@
 
 import numpy as np
 
-from ..._style import FOREGROUND, THEORY, line, style
-from ...plots import legend
+from ...figures._style import FOREGROUND, THEORY, line, style
+from ...figures.plots import legend
 from .rules import BUDGETS
 
 

@@ -9,8 +9,8 @@ import numpy as np
 
 from ... import _checks
 from ...algorithms import agd, dq_agd, dq_gd, dq_hb, gd, hb
+from ...algorithms._engine.run import SLACK
 from ...algorithms.ranges import agd_path, dq_momentum_ranges, hb_path
-from ...algorithms.run import SLACK
 from ...quantizers import covering_efficiency
 from ...quantizers.covering import relative_radius
 from ...theory import lin as theory

@@ -5,7 +5,7 @@ import math
 import numpy as np
 
 from ... import _checks
-from ..._generic import jit
+from ..._jit._generic import jit
 from ...problems import AbsoluteRegression, Gain, LpBall
 from ...quantizers import AGUQ, UniformGain, nbits, quantize
 from ...streams import stream

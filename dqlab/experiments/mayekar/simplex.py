@@ -87,7 +87,7 @@ def message_lengths(dim=256, p=2.0, trials=100, seed=0, choose="floor", inputs=I
 
     Returns
     -------
-    dqlab.results.Sweep
+    dqlab.lab.results.Sweep
         Rows: support (coordinates drawn), drawn (draws that are not 0), two_part, entropy and joint (bits).
 
     Examples

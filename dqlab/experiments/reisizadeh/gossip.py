@@ -5,8 +5,8 @@ from typing import NamedTuple
 import numpy as np
 
 from ... import _checks
-from ..._arrays import copy_rows, copy_to
-from ..._generic import jit, plain, unchecked
+from ..._jit._arrays import copy_rows, copy_to
+from ..._jit._generic import jit, plain, unchecked
 from ...quantizers import Identity, encode, nbits, quantize
 from ...streams import stream
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import numpy as np
 
 from ...algorithms import EF21
-from ...algorithms.door import run
+from ...algorithms._engine.entry_point import run
 from ...problems import worker_gradient
 from ...problems.decentralised import MeanOfWorkers
 from ...problems.own import problem

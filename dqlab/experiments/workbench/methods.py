@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from ...algorithms import DIANA, EF21, MARINA, MajorityVote
-from ...algorithms.method import method, transmit
+from ...algorithms._engine.method import method, transmit
 from ...bits import concatenate, int_to_message, message_to_int, split
 from ...problems import worker_gradient, workers
 from ...quantizers import (

@@ -6,8 +6,8 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from ..._generic import jit
-from ...algorithms.method import method, transmit
+from ..._jit._generic import jit
+from ...algorithms._engine.method import method, transmit
 from ...problems import worker_gradient, workers
 from ...quantizers import Float32, alphabet, decode, encode, length, nbits, pack, unpack
 from ...quantizers.own import quantizer

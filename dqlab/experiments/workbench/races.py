@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
-from ...algorithms.door import run
+from ...algorithms._engine.entry_point import run
 from .methods import contenders
 from .problem import Valleys, valleys
 

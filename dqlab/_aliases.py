@@ -1,0 +1,115 @@
+"""Released import paths of modules that have moved. An old path gives the same module object as the new one.
+
+Importing this module installs the finder; it answers for the names in `MOVED` only.
+"""
+
+import importlib
+import sys
+from importlib.machinery import ModuleSpec
+from types import CodeType, ModuleType
+from typing import Any
+
+# Without the package's name: a string that names a module would put it into the fingerprint of every sweep.
+_PATHS = {
+    "_arrays": "_jit._arrays",
+    "_borrowing": "_jit._borrowing",
+    "_cluster": "lab.dask_backend",
+    "_drawing": "figures._render",
+    "_generic": "_jit._generic",
+    "_kernel_files": "_jit.cache_files",
+    "_kernels": "_jit.cache",
+    "_layouts": "figures._layouts",
+    "_linking": "_jit._linking",
+    "_mixing": "streams._splitmix",
+    "_pages": "explore._pages",
+    "_reach": "_jit.cache_key",
+    "_style": "figures._style",
+    "_svg": "figures._svg",
+    "_ticks": "figures._ticks",
+    "_vectors": "_jit.simd",
+    "_widgets": "explore._widgets",
+    "algorithms.arguments": "algorithms._engine.arguments",
+    "algorithms.averaged": "algorithms._engine.averaged",
+    "algorithms.boxes": "algorithms._engine.invoke",
+    "algorithms.decentralised": "algorithms._engine.decentralised",
+    "algorithms.decentralised_run": "algorithms._engine.decentralised_run",
+    "algorithms.door": "algorithms._engine.entry_point",
+    "algorithms.execution": "algorithms._engine.execution",
+    "algorithms.method": "algorithms._engine.method",
+    "algorithms.parameter_server": "algorithms._engine.parameter_server",
+    "algorithms.recorded": "algorithms._engine.recorded",
+    "algorithms.run": "algorithms._engine.run",
+    "algorithms.sparse_run": "algorithms._engine.sparse_run",
+    "algorithms.sparse_setting": "algorithms._engine.sparse_setting",
+    "algorithms.wire": "algorithms._engine.wire",
+    "bands": "figures.confidence_bands",
+    "bytecode": "_provenance.bytecode",
+    "changes": "lab.manifest_diff",
+    "counters": "streams.counters",
+    "experiment_files": "comparison.experiment_files",
+    "fingerprint": "lab.fingerprint",
+    "network_plots": "figures.network_plots",
+    "outlines": "_provenance.ast_summary",
+    "planes": "figures.planes",
+    "plots": "figures.plots",
+    "problems.convolutional": "problems.neural.convolutional",
+    "problems.convolutional_passes": "problems.neural.convolutional_passes",
+    "problems.convolutional_pieces": "problems.neural.convolutional_pieces",
+    "problems.network": "problems.neural.network",
+    "problems.on_jax": "problems.neural.on_jax",
+    "problems.perceptron": "problems.neural.perceptron",
+    "problems.perceptron_passes": "problems.neural.perceptron_passes",
+    "quantizers.butterflies": "quantizers._simd.butterflies",
+    "quantizers.level_vectors": "quantizers._simd.level_vectors",
+    "quantizers.magnitudes": "quantizers._simd.magnitudes",
+    "quantizers.range_vectors": "quantizers._simd.range_vectors",
+    "quantizers.rounding": "quantizers._simd.rounding",
+    "quantizers.selected": "quantizers.masks",
+    "quantizers.vectors": "_jit.simd",
+    "questions": "explore.questions",
+    "recipes": "comparison.specs",
+    "results": "lab.results",
+    "running": "lab.loaded_code",
+    "saved": "lab.formats",
+    "saved_first": "lab.format_v1",
+    "scripts": "comparison.export",
+    "sources": "_provenance.sources",
+    "store": "lab.store",
+    "travel": "lab.pickling",
+    "tuning": "comparison.tuning",
+}
+MOVED = {f"{__package__}.{old}": f"{__package__}.{new}" for old, new in _PATHS.items()}
+
+
+def resolve_module(name: str) -> str:
+    """Today's name of a module."""
+    return MOVED.get(name, name)
+
+
+def import_moved(package: str, name: str) -> ModuleType:
+    """A package's ``__getattr__``: the module that used to be ``package.name``."""
+    if f"{package}.{name}" not in MOVED:
+        raise AttributeError(f"module {package!r} has no attribute {name!r}")
+    return importlib.import_module(f"{package}.{name}")
+
+
+class AliasImporter:
+    """Finder and loader of the old paths."""
+
+    def find_spec(self, name: str, path: Any = None, target: Any = None) -> ModuleSpec | None:
+        return ModuleSpec(name, self) if name in MOVED else None  # type: ignore[arg-type]
+
+    def create_module(self, spec: ModuleSpec) -> None:
+        # Returning the module here would let Python overwrite its __spec__.
+        importlib.import_module(MOVED[spec.name])
+
+    def exec_module(self, placeholder: ModuleType) -> None:
+        sys.modules[placeholder.__name__] = sys.modules[MOVED[placeholder.__name__]]
+
+    def get_code(self, name: str) -> CodeType:
+        """What ``python -m`` runs."""
+        program = f"import runpy; runpy.run_module({MOVED[name]!r}, run_name='__main__', alter_sys=True)"
+        return compile(program, name, "exec")
+
+
+sys.meta_path.append(AliasImporter())

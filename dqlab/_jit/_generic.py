@@ -1,0 +1,292 @@
+"""How dqlab compiles and caches: two decorators, ``jit`` and ``generic``.
+
+Nothing is compiled when dqlab is imported.
+"""
+
+import functools
+import inspect
+import os
+import threading
+from contextlib import contextmanager
+from contextvars import ContextVar
+
+import numba
+from numba import types
+from numba.core.errors import NumbaError
+from numba.extending import typeof_impl
+
+from . import dispatch, features, wrappers
+from .cache import KernelCache
+from .errors import explain_failure
+
+_unchecked = ContextVar("dqlab_unchecked", default=False)
+
+
+def jit(function=None, *, parallel=False, inline="never", fastmath=False, cache=None, forceinline=False, inner=False):
+    """Compile a function on its first call, without the GIL.
+
+    Parameters
+    ----------
+    function : callable
+        A function in the part of Python that numba compiles.
+    parallel : bool
+        Whether ``prange`` runs on all cores.
+    inline : {"never", "always"}
+        Whether numba copies the source into its callers.
+    forceinline : bool
+        Whether LLVM copies the machine code into its callers: for small functions with many arrays, where a call spends its time on counting references.
+    fastmath : bool or set
+        Which liberties arithmetic may take. None in an encoder: they can move a rounding cell.
+    inner : bool
+        Whether only compiled code calls the function: what would let Python call it takes long to compile where arguments have many
+        arrays. Python then runs the source.
+    cache : bool, optional
+        Whether the compiled code is cached on disk for later sessions, until any source that it depends on changes. By default only
+        dqlab's own functions are cached.
+
+    Returns
+    -------
+    callable
+        The compiled function; ``.py_func`` is the source, uncompiled.
+
+    Examples
+    --------
+    >>> from dqlab import jit
+    >>> @jit
+    ... def double(x):
+    ...     return 2 * x
+    >>> double(4)
+    8
+    """
+    options = {"parallel": parallel, "inline": inline, "fastmath": fastmath, "forceinline": forceinline}
+    if function is None:
+        return functools.partial(jit, **options, cache=cache, inner=inner)
+    own = (function.__module__ or "").startswith("dqlab.")
+    # Nobody calls the library's own functions from C, and what C would call takes time to compile. Python calls what is not `inner`.
+    options |= wrappers.build_options(from_python=not inner, from_c=not (inner or own))
+    compiled = build_dispatcher(function, nogil=True, error_model="numpy", nopython=True, **options)
+    cache = own if cache is None else cache
+    if cache and features.use("cache"):
+        compiled._cache = KernelCache(compiled, lambda value: isinstance(value, Verb))
+    return compiled
+
+
+def build_dispatcher(function, signatures=None, **options):
+    """``numba.jit`` with symbol names that no other process uses; Python runs the source of an `inner` function."""
+    if features.has("cache"):
+        from .numbering import NumberingCompiler
+
+        options["pipeline_class"] = NumberingCompiler
+    return for_python(numba.jit(signatures, **options)(function))
+
+
+def for_python(compiled):
+    """Let Python run the source of a compiled function that it could not call: one made with `inner`, here or in another process."""
+    return wrappers.redirect_calls(compiled, _call_source)
+
+
+def _call_source(function, *args, **kwargs):
+    with unchecked():
+        return function(*args, **kwargs)
+
+
+_cores = threading.Lock()
+_forked = []  # not empty in a process that was forked after dqlab was imported
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=lambda: _forked.append(True))
+
+
+def on_cores(parallel, serial, many, *arguments):
+    """Call `parallel` for large inputs if the cores are free, else `serial`, which does the same.
+
+    The simplest of numba's threading layers, the only one on some machines, ends the process when two threads enter it; and if another
+    thread uses all cores already, there is nothing to gain. A forked process inherits the threads' bookkeeping but not the threads, and
+    would wait for them for ever.
+    """
+    if many and not _forked and numba.get_num_threads() > 1 and _cores.acquire(blocking=False):
+        try:
+            return parallel(*arguments)
+        finally:
+            _cores.release()
+    return serial(*arguments)
+
+
+def plain(function):
+    """The Python function behind a compiled one; any other function is returned as it is."""
+    return getattr(function, "py_func", function)
+
+
+@contextmanager
+def unchecked():
+    """Within this block verbs skip their checks, as they do in compiled code, and call their kernels' Python source."""
+    token = _unchecked.set(True)
+    try:
+        yield
+    finally:
+        _unchecked.reset(token)
+
+
+_named = {}
+
+
+def _tell_apart(cls):
+    """Give `cls` a name that no other registered class with the same fields has.
+
+    numba looks up machine code for a NamedTuple only by the names of its class and fields. So a class that is defined again, as when its
+    cell is edited and run once more, would get the kernels of the old one. Users still see the name that they gave the class.
+    """
+    while _named.setdefault((cls.__name__, getattr(cls, "_fields", None)), cls) is not cls:
+        cls.__name__ += "_"
+    if cls.__name__ != given_name(cls) and getattr(cls.__repr__, "__module__", None) == "collections":
+        cls.__repr__ = _written
+
+
+def _written(self):
+    """The repr of a NamedTuple, with the name that its class was given."""
+    return f"{given_name(type(self))}({', '.join(f'{name}={value!r}' for name, value in self._asdict().items())})"
+
+
+def given_name(cls):
+    """The name that a class was given."""
+    return cls.__qualname__.rpartition(".")[2]
+
+
+class Verb:
+    """A function that dispatches on the class of its first argument, in Python and in compiled code alike."""
+
+    def __init__(self, stub, compiled=True, inner=False):
+        functools.update_wrapper(self, stub)
+        self._stub = stub
+        self._compiled = compiled
+        self._inner = inner
+        self._kernels = {}
+        self._found = {}  # for every class that was looked up, the registered one that serves it, itself or a base
+        self._serving = {}  # and its kernel, which every call from Python asks for
+        self._python_only = set()
+        self._resolved = set()
+        signature = inspect.signature(stub)
+        compiled_parameters = [p for p in signature.parameters.values() if p.kind is not p.KEYWORD_ONLY]
+        self._compiled_signature = signature.replace(parameters=compiled_parameters)
+        self._defaults = tuple(p.default for p in compiled_parameters)
+        self._needed = self._defaults.count(inspect.Parameter.empty)
+        self._numba_type = dispatch.build_type(self)
+
+    def __call__(self, *args, **kwargs):
+        if _unchecked.get():
+            if kwargs or len(args) < self._needed:
+                bound = self._compiled_signature.bind(*args, **kwargs)
+                bound.apply_defaults()
+                args = bound.args
+            return plain(self.kernel(args[0]))(*args, *self._defaults[len(args) :])
+        try:
+            return self._stub(*args, **kwargs)
+        except NumbaError as error:
+            raise explain_failure(given_name(type(args[0])) if args else self.__name__, error) from error
+
+    def register(self, cls, compiled=None):
+        """Decorator: the function is the verb's kernel for instances of `cls`.
+
+        With ``compiled=False`` the function stays plain Python, and so does every algorithm that calls it. A function that is already
+        compiled with `jit` is taken as it is. By default the verb decides: see `generic`.
+        """
+        compiled = self._compiled if compiled is None else compiled
+        if compiled and cls is not object and not (issubclass(cls, tuple) and hasattr(cls, "_fields")):
+            raise TypeError(
+                f"{self.__name__}.register: compiled code takes NamedTuples, and {given_name(cls)} is none; "
+                f"make it one, or register with compiled=False"
+            )
+
+        _tell_apart(cls)
+
+        def add(function):
+            if cls in self._resolved:
+                raise ValueError(
+                    f"{self.__name__}.register: compiled code already uses the old {self.__name__} of {given_name(cls)}; "
+                    f"define the class {given_name(cls)} again (run its cell) and then register"
+                )
+            taken = plain(function) is not function or not compiled
+            self._kernels[cls] = function if taken else jit(function, inner=self._inner)
+            self._found.clear()
+            self._serving.clear()
+            if not hasattr(function, "py_func"):
+                function.py_func = function  # so that `py_func` is its source, compiled or not
+            self._python_only.discard(cls) if compiled else self._python_only.add(cls)
+            return self._kernels[cls]
+
+        return add
+
+    def kernel(self, subject):
+        """The function that serves the class of `subject` (an instance)."""
+        return self._serving.get(type(subject)) or self._look_up(subject)
+
+    def _look_up(self, subject):
+        cls = self._class_of(type(subject))
+        if cls is None:
+            known = ", ".join(sorted(map(given_name, self._kernels))) or "none yet"
+            raise TypeError(
+                f"{self.__name__}: {given_name(type(subject))} has no kernel for it; known classes: {known}. "
+                f"Remedy: @{self.__name__}.register({given_name(type(subject))})"
+            )
+        self._serving[type(subject)] = self._kernels[cls]
+        return self._kernels[cls]
+
+    @property
+    def classes(self):
+        """The classes that have a kernel of their own for this verb."""
+        return tuple(self._kernels)
+
+    def class_of(self, subject):
+        """The class whose kernel serves `subject`: its own, or one that it inherits from."""
+        self.kernel(subject)  # TypeError if there is none
+        return self._class_of(type(subject))
+
+    def has(self, subject):
+        """Whether the class of `subject` has a kernel for this verb."""
+        return self._class_of(type(subject)) is not None
+
+    def is_compiled(self, subject):
+        """Whether the kernel for `subject` runs in compiled code."""
+        cls = self._class_of(type(subject))
+        return cls is not None and cls not in self._python_only and not numba.config.DISABLE_JIT
+
+    def _class_of(self, subclass):
+        try:
+            return self._found[subclass]
+        except KeyError:
+            self._found[subclass] = next((cls for cls in subclass.__mro__ if cls in self._kernels), None)
+            return self._found[subclass]
+
+    def compiled_kernel(self, numba_type):
+        """The compiled kernel that serves instances of a numba type, or None."""
+        if not isinstance(numba_type, types.BaseNamedTuple):
+            return None
+        cls = self._class_of(numba_type.instance_class)
+        if cls is None or cls in self._python_only:
+            return None
+        self._resolved.add(cls)
+        return self._kernels[cls]
+
+
+@typeof_impl.register(Verb)
+def _type_of(verb, context):
+    return verb._numba_type
+
+
+def generic(stub=None, *, compiled=True, inner=False):
+    """Make a verb: `stub` is its documentation and its Python layer (checks, then ``verb.kernel(subject)(...)``).
+
+    ``compiled=False`` is for a verb that is only called from Python, such as one that packs messages: its kernels are not compiled.
+    ``inner=True`` is for one that only compiled code calls; see `jit`.
+    """
+    return Verb(stub, compiled, inner) if stub else functools.partial(generic, compiled=compiled, inner=inner)
+
+
+def register_methods(cls, verbs, compiled=True):
+    """Register every method of `cls` that has the name of a verb with that verb; returns the class."""
+    if not (issubclass(cls, tuple) and hasattr(cls, "_fields")):
+        raise TypeError(f"{cls.__name__}: expected a NamedTuple, whose fields compiled code can read")
+    for verb in verbs:
+        function = vars(cls).get(verb.__name__)
+        if inspect.isfunction(function):
+            verb.register(cls, None if compiled else False)(function)
+    return cls

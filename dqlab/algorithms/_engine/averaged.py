@@ -1,0 +1,182 @@
+"""What algorithms that query an oracle and average their iterates share: checks, records, bits, the run that they return."""
+
+import math
+from dataclasses import dataclass
+from typing import NamedTuple
+
+import numpy as np
+
+from ... import _checks
+from ..._jit._arrays import copy_to
+from ..._jit._generic import given_name
+from ...problems import conjugate, value
+from ...problems.oracles import checked_point
+from ...quantizers import Identity, domain, second_moment_bound, stretch
+from ...streams import stream
+from .execution import run_over
+from .method import record
+from .run import Run, distance, row_of
+from .wire import empty_wire, fresh_keys
+
+ATTRIBUTES = ("dim", "p", "bound", "domain", "minimum", "minimiser", "surely")
+
+
+@dataclass(frozen=True, eq=False)
+class AveragedRun(Run):
+    """A finished run of T queries, recorded at some of them.
+
+    Histories have one entry per recorded step, so that any two can be plotted against each other; only `inputs` and `outside` have one
+    per query. At step t, `loss` is f(average of the first t iterates), `distance` that average's distance to the oracle's minimiser,
+    and `bits_up`, `bits_down` and `seconds` are what t steps cost; the first entry is t = 0, the starting point. `ranges` is empty:
+    nothing is scaled.
+
+    Parameters
+    ----------
+    recorded : array of int
+        The steps t.
+    average : array, shape (n,)
+        The mean of x_0, ..., x_{T-1}: the answer.
+    minimum : float
+        f*.
+
+    Examples
+    --------
+    >>> import dqlab as dq
+    >>> oracle = dq.problems.AbsoluteRegression.planted(dq.stream(0, "oracle"), dim=4, p=2)
+    >>> run = dq.algorithms.psgd(oracle, steps=100, record=[10])
+    >>> run.recorded.tolist(), run.bits.tolist(), bool(run.gap == run.gaps[-1])
+    ([0, 10, 100], [0, 2560, 25600], True)
+    """
+
+    recorded: np.ndarray | None = None
+    average: np.ndarray | None = None
+    minimum: float = 0.0
+
+    @property
+    def steps(self):
+        """T, how many queries were made."""
+        return int(self.recorded[-1])
+
+    @property
+    def gaps(self):
+        """f(average) - f* at the recorded steps."""
+        return self.loss - self.minimum
+
+    @property
+    def gap(self):
+        """f(average) - f* at the end."""
+        return float(self.loss[-1] - self.minimum)
+
+    def __repr__(self):
+        return f"AveragedRun({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up, gap {self.gap:.3g})"
+
+
+class Marks(NamedTuple):
+    """Where the loop writes a history: at the steps `recorded`, the first of which is 0; iterates at every step, or not at all."""
+
+    recorded: np.ndarray
+    distance: np.ndarray
+    loss: np.ndarray
+    average: np.ndarray
+    iterates: np.ndarray
+    final: np.ndarray
+
+
+@record.register(Marks)
+def _record(trace, oracle, t, state):
+    x, average = state  # x_t, and the mean of those before it
+    k = row_of(t, trace.recorded)
+    if k >= 0:
+        trace.distance[k] = distance(average, oracle.minimiser) if oracle.minimiser.size == x.size else np.nan
+        trace.loss[k] = value(oracle, average)
+        copy_to(average, trace.average)
+        copy_to(x, trace.final)
+    if trace.iterates.size > 0:
+        copy_to(x, trace.iterates[t])
+
+
+class Setting(NamedTuple):
+    """Checked arguments."""
+
+    oracle: tuple
+    quantizer: tuple
+    steps: int
+    x0: np.ndarray
+    recorded: np.ndarray
+
+    def alpha(self, order):
+        """The root of the bound on E|Q(g)|_order**2 over the answers of the oracle."""
+        if not second_moment_bound.has(self.quantizer):
+            raise ValueError(
+                f"stepsize: {given_name(type(self.quantizer))} has no second_moment_bound, from which the theorem's step size "
+                f"would follow; give a stepsize, or register a bound (see dqlab.quantizers.moments)"
+            )
+        return math.sqrt(second_moment_bound(self.quantizer, self.oracle.bound, conjugate(self.oracle.p), order))
+
+
+def begin(oracle, quantizer, steps, x0, record):
+    """The arguments that both algorithms share, checked, with their defaults."""
+    for name in ATTRIBUTES:
+        if not hasattr(oracle, name):
+            raise TypeError(f"oracle: expected an oracle with {', '.join(ATTRIBUTES)}, {oracle!r} has no {name}")
+    steps = _checks.integer(steps, "steps", 1)
+    quantizer = Identity(oracle.dim) if quantizer is None else quantizer
+    if isinstance(quantizer, type) or not hasattr(quantizer, "dim"):
+        raise TypeError(f"quantizer: expected a quantizer of dimension {oracle.dim}, got {quantizer!r}")
+    if quantizer.dim != oracle.dim:
+        raise ValueError(f"quantizer: expected dimension {oracle.dim}, that of the oracle, got {quantizer.dim}")
+    _check_room(oracle, quantizer)
+    x0 = np.zeros(oracle.dim) if x0 is None else checked_point(oracle.domain, x0, "x0")
+    return Setting(oracle, quantizer, steps, x0, recorded_steps(record, steps))
+
+
+def _check_room(oracle, quantizer):
+    """An almost surely bounded oracle must not leave the quantizer's domain."""
+    if not oracle.surely or domain(quantizer) is None:
+        return
+    norm, room = domain(quantizer)
+    q = conjugate(oracle.p)
+    needed = oracle.bound * stretch(oracle.dim, q, norm)
+    if not needed <= room * (1 + 1e-9):
+        raise ValueError(
+            f"quantizer: its bound {room:.10g} on the l_{norm:g} norm is smaller than {needed:.10g}, which the oracle's answers "
+            f"with l_{q:g} norm at most {oracle.bound:.10g} may have; choose a larger bound"
+        )
+
+
+def recorded_steps(record, steps):
+    """The steps to record, with 0 and T."""
+    if isinstance(record, (int, np.integer)) and not isinstance(record, bool):
+        count = _checks.integer(record, "record", 1)
+        record = np.geomspace(1, steps, count).round().astype(np.int64) if count > 1 else []
+    try:
+        chosen = np.array([_checks.integer(t, "record", 0) for t in record], np.int64)
+    except TypeError:
+        raise TypeError(f"record: expected a number of steps, or the steps, got {record!r}") from None
+    if chosen.size and chosen.max() > steps:
+        raise ValueError(f"record: expected steps up to {steps}, got {chosen.max()}")
+    return np.unique(np.concatenate([[0], chosen, [steps]]))
+
+
+def run_averaged(function, method, setting, seed, iterates, link):
+    """Run a method on an oracle, and gather its `AveragedRun`; both ends share a fresh key in every step."""
+    if not isinstance(iterates, (bool, np.bool_)):
+        raise TypeError(f"iterates: expected True or False, got {iterates!r}")
+    oracle, quantizer, steps, x0, recorded = setting
+    keys = fresh_keys(seed, (steps, 1))
+    wire = empty_wire((quantizer,), None, keys, (stream(seed, "encoder"),), stream(seed, "oracle"))
+    trace = Marks(
+        recorded,
+        distance=np.zeros(recorded.size),
+        loss=np.zeros(recorded.size),
+        average=np.zeros(x0.size),
+        iterates=np.zeros((steps + 1, x0.size) if iterates else (0, 0)),
+        final=np.zeros(x0.size),
+    )
+    averaged = {"recorded": recorded, "average": trace.average, "minimum": float(oracle.minimum)}
+    run = run_over(
+        wire, function.label, method, oracle, x0, trace, np.empty(0), seed, link, kind=AveragedRun, **averaged
+    )
+    if oracle.minimiser.size == x0.size:
+        run.distance[0] = np.linalg.norm(x0 - oracle.minimiser)  # rounded as in every release
+    return run

@@ -1,0 +1,221 @@
+"""The door for every method, the library's or one's own: `dqlab.run`."""
+
+from __future__ import annotations
+
+import functools
+import inspect
+from collections.abc import Callable
+from types import SimpleNamespace
+from typing import Any, NamedTuple
+
+import numpy as np
+
+from ... import _checks
+from ..._jit._generic import given_name
+from ...clock import Link
+from ...quantizers import Float32, Identity, nbits
+from ...streams import stream
+from .budget import check_budget, spend_budget
+from .execution import one_each, run_over
+from .method import first, step
+from .run import ALGORITHMS, Run, Trace, checked_ranges
+from .sparse_setting import count_uplink
+from .wire import Wire, empty_wire, encoders_of, fresh_keys, turns
+
+QUANTIZER = ("quantizer", "quantizers", "uplink")  # what functions of dqlab.algorithms call it
+SCHEDULES = ("ranges", "stepsize")  # options that may have an entry per step
+
+
+def run(
+    method: Any,
+    problem: Any,
+    quantizer: Any = None,
+    *,
+    steps: int | None = None,
+    budget_bits: float | None = None,
+    seed: int = 0,
+    **options: Any,
+) -> Any:
+    """Run a method on a problem, over a quantizer.
+
+    Parameters
+    ----------
+    method : method, function or str
+        An instance of a class with `dqlab.method`; or a function of `dqlab.algorithms`, or its name, such as ``"dq_gd"``.
+    problem : problem
+        What is minimised. Where several workers hold it, each may send a message in every step.
+    quantizer : quantizer, or a sequence of them, optional
+        What messages pass through: one for all workers, or one each. 64 bits per coordinate unless given.
+    steps : int, optional
+        T >= 1; 200 if neither this nor a budget is given. With both, the run ends at whichever comes first.
+    budget_bits : float, optional
+        How many bits all workers together may send; the run ends at the last step that fits. If steps differ
+        in cost, the run is made two or three times to find that step.
+    seed : int
+        Encoders, samples and shared keys draw from streams of their own: runs with one seed are paired.
+    **options
+        For a function of `dqlab.algorithms`, its other arguments. For a class with `dqlab.method`:
+
+        - ``x0``, the starting point, 0 unless given;
+        - ``ranges``, r_t for every step, shape (steps,) or (steps, workers): a quantizer of the unit ball covers a ball of this radius;
+        - ``record``, ``"loss"``, ``"iterates"`` or both, beside the distances;
+        - ``link``, a `dqlab.clock.Link` for the seconds that bits take.
+
+    Returns
+    -------
+    Run
+        Or what the function returns.
+
+    Raises
+    ------
+    TypeError, ValueError
+        For arguments of the wrong kind, shape or range, for a quantizer that the method cannot use or whose
+        codes do not fit what it declares, and for a budget that does not pay for one step.
+
+    Warns
+    -----
+    UserWarning
+        Where vectors left the quantizer's domain and were clipped.
+
+    Examples
+    --------
+    >>> import dqlab as dq
+    >>> problem = dq.problems.random_spectrum(10.0, dq.stream(0, "problem"), n=8)
+    >>> quantizer = dq.quantizers.UniformScalar(levels=16, dim=8)
+    >>> run = dq.run("dq_gd", problem, quantizer, budget_bits=1000)
+    >>> run.steps, int(run.bits[-1])
+    (31, 992)
+    """
+    if isinstance(method, str):
+        method = ALGORITHMS[_checks.choice(method, "method", tuple(ALGORITHMS))]
+    steps = None if steps is None else _checks.integer(steps, "steps", 1)
+    if inspect.isfunction(method):
+        plan = plan_function(method, problem, quantizer, seed, options)
+    elif first.has(method) and step.has(method):
+        plan = plan_class(method, problem, quantizer, seed)
+    else:
+        raise TypeError(f"method: expected an instance of a class with @dqlab.method, or a function, got {method!r}")
+    if budget_bits is None or (budget := check_budget(budget_bits, steps)) == np.inf:
+        return plan.attempt(affordable(steps, None, plan.step_bits), options)
+    if plan.step_bits == 0 and steps is None:
+        raise ValueError("budget_bits: the quantizer's messages have 0 bits, so no budget ends the run; give steps")
+    guess = max(int(budget // max(plan.step_bits, 1)), 1)
+    scheduled = count_scheduled(options)
+    most = min((limit for limit in (steps, scheduled) if limit is not None), default=None)
+    finished = spend_budget(lambda T: plan.attempt(T, cut_schedules(options, T)), plan.count_bits, budget, guess, most)
+    if most is not None and most != steps and finished.bits_up[-1] / most * (most + 1) <= budget:
+        _checks.warn(
+            f"budget_bits: ranges or stepsize has entries for {most} steps only, so the run ends after "
+            f"{finished.bits_up[-1]} of {budget:g} bits"
+        )
+    return finished
+
+
+class Plan(NamedTuple):
+    """How to make a run of any length, and what it costs."""
+
+    attempt: Callable[[int, dict[str, Any]], Any]  # the run of so many steps, with these options
+    count_bits: Callable[[Any], np.ndarray]  # a run's uplink bits after 0, 1, ... steps
+    step_bits: int  # the cost of a step in which every worker sends one message
+
+
+def plan_class(method: Any, problem: Any, quantizer: Any, seed: int) -> Plan:
+    """The plan of a class with `dqlab.method`."""
+    check_fields(method)
+    quantizers = one_each(quantizer, problem)
+
+    def attempt(steps: int, options: dict[str, Any]) -> Run:
+        return run_own(method, problem, quantizers, steps, seed, **options)
+
+    return Plan(attempt, count_evenly, sum(int(nbits(q)) for q in quantizers))
+
+
+def plan_function(function: Any, problem: Any, quantizer: Any, seed: int, options: dict[str, Any]) -> Plan:
+    """The plan of a function such as those of `dqlab.algorithms`."""
+    name = next((name for name in QUANTIZER if name in inspect.signature(function).parameters), None)
+    if name is None and quantizer is not None and not isinstance(quantizer, Identity):
+        raise TypeError(
+            f"quantizer: {function.__name__} takes no quantizer, got {quantizer!r}; leave it out, or choose a method "
+            f"that compresses, such as 'dq_gd' or dqlab.algorithms.EF21"
+        )
+    given = {} if name is None or quantizer is None else {name: quantizer}
+    used, count = (options | given).get(name or "quantizer"), count_evenly
+    if name == "uplink":
+        used = Float32(problem.dim) if used is None else used
+        count = functools.partial(count_uplink, uplink=used, masked=options.get("select", "shared") is not None)
+
+    def attempt(steps: int, options: dict[str, Any]) -> Any:
+        return function(problem, steps=steps, seed=seed, **given, **options)
+
+    # Gossip has no problem, only a row of numbers per node.
+    sizes = SimpleNamespace(nodes=len(problem), dim=problem.shape[-1]) if isinstance(problem, np.ndarray) else problem
+    return Plan(attempt, count, sum(int(nbits(q)) for q in one_each(used, sizes)))
+
+
+def count_evenly(finished: Any) -> np.ndarray:
+    """A run's uplink bits after 0, 1, ... steps; between recorded steps all cost the same."""
+    return np.interp(np.arange(finished.steps + 1), finished.recorded, finished.bits_up).round()
+
+
+def count_scheduled(options: dict[str, Any]) -> int | None:
+    """The number of steps for which per-step options have entries; None if there are no such options."""
+    sizes = [len(options[name]) for name in SCHEDULES if np.ndim(options.get(name, 0))]
+    return min((size for size in sizes if size > 1), default=None)
+
+
+def cut_schedules(options: dict[str, Any], steps: int) -> dict[str, Any]:
+    """The options, with those that have an entry per step cut to the run's length."""
+    return options | {name: options[name][:steps] for name in SCHEDULES if np.ndim(options.get(name, 0))}
+
+
+def check_fields(method: Any) -> None:
+    """Refuse text in a field that is declared as a number, before the compiler does."""
+    for name, kind in getattr(type(method), "__annotations__", {}).items():
+        kind = getattr(kind, "__forward_arg__", kind)
+        if kind in (float, int, "float", "int") and isinstance(getattr(method, name, None), str):
+            raise TypeError(f"{name}: expected a number, got {getattr(method, name)!r}")
+
+
+def affordable(steps: int | None, budget_bits: float | None, a_step: int) -> int:
+    """How many steps to make: as told, or as many as the budget pays for if every worker sends one message in each."""
+    if steps is not None or budget_bits is None:
+        return 200 if steps is None else _checks.integer(steps, "steps", 1)
+    if not a_step <= budget_bits < np.inf:
+        raise ValueError(f"budget_bits: one step sends {a_step} bits, got a budget of {budget_bits!r}")
+    return int(budget_bits // a_step)
+
+
+def run_own(
+    method: Any,
+    problem: Any,
+    quantizers: tuple[Any, ...],
+    steps: int,
+    seed: int,
+    *,
+    x0: Any = None,
+    ranges: Any = None,
+    record: Any = "loss",
+    link: Link | None = None,
+) -> Run:
+    """Run a class with `dqlab.method`, and gather its `Run`."""
+    x0 = np.zeros(problem.dim) if x0 is None else _checks.vector(x0, "x0", problem.dim).astype(np.float64)
+    shape = steps, len(quantizers)
+    if ranges is not None:
+        ranges = np.asarray(ranges)
+        ranges = checked_ranges(np.broadcast_to(ranges[:, None] if ranges.ndim == 1 else ranges, shape), shape)
+    wire, trace = wire_of(quantizers, ranges, steps, seed), Trace.blank(steps, x0.size, record)
+    shown = np.ones(shape) if ranges is None else ranges
+    shown = shown[:, 0] if shape[1] == 1 else shown
+    run = run_over(wire, given_name(type(method)), method, problem, x0, trace, shown, seed, link)
+    if run.outside.any():
+        _checks.warn(
+            f"quantizer: {int(run.outside.sum())} of {run.outside.size} vectors left its domain and were clipped; "
+            f"larger ranges leave them room"
+        )
+    return run
+
+
+def wire_of(quantizers: tuple[Any, ...], ranges: np.ndarray | None, steps: int, seed: int) -> Wire:
+    """The wire of a method of one's own. Both ends share a fresh key in every step; without `ranges`, quantizers are not scaled."""
+    keys = turns(quantizers, fresh_keys(seed, (steps, len(quantizers))))
+    return empty_wire(quantizers, ranges, keys, encoders_of(quantizers, seed), stream(seed, "samples"))

@@ -1,0 +1,142 @@
+"""What every run can do, whichever family it comes from: be plotted against steps, bits or seconds, be saved, and be opened again."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from ... import _checks
+
+FORMAT = 1
+AGAINST = {"steps": "steps", "bits": "bits sent", "seconds": "seconds"}
+
+
+class Recorded:
+    """A run: histories that have an entry for every recorded step.
+
+    Attributes
+    ----------
+    recorded : array of int
+        The steps t, 0 and T among them.
+    loss, distance : array
+        The objective, and the distance to the minimiser; empty or NaN where not recorded or not known.
+    bits_up, bits_down, bits_total : array of int
+        Bits that workers or nodes have sent, bits that the server has sent, and their sum.
+    seconds : array
+        Simulated time.
+    final : array
+        Where the run ended.
+    """
+
+    bits_up: np.ndarray
+    seconds: np.ndarray
+
+    @property
+    def bits_total(self) -> np.ndarray:
+        """Bits sent by everybody, cumulatively."""
+        return self.bits_up + getattr(self, "bits_down", 0)
+
+    def plot(self, what: str = "distance", against: str = "bits", ax: Any = None, **style: Any) -> Any:
+        """Draw a history on a logarithmic axis.
+
+        Parameters
+        ----------
+        what : str
+            Such as ``"distance"`` or ``"loss"``.
+        against : {"bits", "steps", "seconds"}
+            What it cost; bits are those of the uplink.
+        ax : matplotlib axes, optional
+            Where to draw; a new figure unless given.
+        **style
+            For ``ax.plot``; the label is the run's name unless given.
+
+        Returns
+        -------
+        matplotlib axes
+
+        Raises
+        ------
+        ValueError
+            For a history that was not recorded.
+
+        Examples
+        --------
+        >>> import dqlab as dq
+        >>> run = dq.algorithms.gd(dq.problems.random_spectrum(10.0, dq.stream(0, "problem"), n=8), steps=50)
+        >>> run.plot("loss", against="steps").get_xlabel()
+        'steps'
+        """
+        import matplotlib.pyplot as plt
+
+        costs = {"steps": self.recorded, "bits": self.bits_up, "seconds": self.seconds}  # type: ignore[attr-defined]
+        cost, history = costs[_checks.choice(against, "against", tuple(AGAINST))], getattr(self, what, None)
+        if history is None or np.shape(history) != cost.shape:
+            raise ValueError(f"what: {type(self).__name__} has no history {what!r}; was it recorded?")
+        ax = plt.subplots()[1] if ax is None else ax
+        ax.plot(cost, history, **{"label": self.name} | style)  # type: ignore[attr-defined]
+        ax.set(xlabel=AGAINST[against], ylabel=what, yscale="log")
+        return ax
+
+    def save(self, path: str | Path) -> Path:
+        """Write the run to a file, which `open` reads, in this release and in every later one.
+
+        Returns
+        -------
+        pathlib.Path
+            The file, with the ending .npz.
+
+        Examples
+        --------
+        >>> import tempfile
+        >>> import dqlab as dq
+        >>> run = dq.algorithms.gd(dq.problems.random_spectrum(10.0, dq.stream(0, "problem"), n=8), steps=50)
+        >>> with tempfile.TemporaryDirectory() as folder:
+        ...     again = dq.algorithms.Run.open(run.save(f"{folder}/run"))
+        >>> again
+        Run(GD, 50 steps, 25600 bits up, contraction factor 0.8040)
+        """
+        fields = {field.name: getattr(self, field.name) for field in dataclasses.fields(self)}  # type: ignore[arg-type]
+        arrays: dict[str, Any] = {name: value for name, value in fields.items() if isinstance(value, np.ndarray)}
+        plain = {name: _plain(value) for name, value in fields.items() if name not in arrays}
+        head = json.dumps({"format": FORMAT, "class": type(self).__name__, "fields": plain})
+        path = Path(path).with_suffix(".npz")
+        with path.open("wb") as file:
+            np.savez_compressed(file, head=np.array(head), **arrays)
+        return path
+
+    @staticmethod
+    def open(path: str | Path) -> Any:
+        """The run in a file that `save` wrote, of the class that it had.
+
+        Raises
+        ------
+        ValueError
+            For a file without a run, or of a later format.
+        """
+        with np.load(path, allow_pickle=False) as file:
+            if "head" not in file:
+                raise ValueError(f"path: {path} holds no run of dqlab")
+            head = json.loads(str(file["head"]))
+            arrays = {name: file[name] for name in file.files if name != "head"}
+        if head["format"] > FORMAT:
+            raise ValueError(f"path: {path} was written by a later release of dqlab; upgrade to open it")
+        kinds = {cls.__name__: cls for cls in _descendants(Recorded)}
+        return kinds[head["class"]](**head["fields"], **arrays)
+
+
+def _plain(value: Any) -> Any:
+    """A value as a number, a text or None, for JSON."""
+    return value.item() if isinstance(value, np.generic) else value
+
+
+def _descendants(cls: type) -> list[type]:
+    """All classes below a class."""
+    found: list[type] = []
+    below: type
+    for below in cls.__subclasses__():
+        found += [below, *_descendants(below)]
+    return found

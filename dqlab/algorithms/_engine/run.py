@@ -1,0 +1,218 @@
+"""What a run returns, and what every algorithm with a server asks of its arguments."""
+
+import math
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+import numpy as np
+
+from ... import _checks
+from ..._jit._generic import given_name, jit, plain
+from ...problems import gradient, query, value
+from ...quantizers import decode, encode, inside, overflows, quantize, rate
+from .recorded import Recorded
+
+FLOAT_BITS = 64  # the server broadcasts its iterate as float64
+
+
+@dataclass(frozen=True, eq=False)
+class Run(Recorded):
+    """A finished run: T steps, so T + 1 entries in every history.
+
+    Parameters
+    ----------
+    name : str
+        The algorithm's name as the paper writes it.
+    distance : array, shape (T + 1,)
+        |x_t - x*|; NaN if the problem does not know its minimiser.
+    loss : array, shape (T + 1,)
+        f(x_t); empty unless recorded.
+    bits_up, bits_down : array of int, shape (T + 1,)
+        Bits on the wire from the worker to the server, and back, cumulatively. Of K workers: the sum over their messages;
+        and one broadcast, which all of them hear.
+    seconds : array, shape (T + 1,)
+        Simulated time, cumulatively. K workers compute side by side and share the uplink, whose capacity is what a sum rate
+        limits: their messages follow one another.
+    inputs : array, shape (T,), and (T, K) of K workers, as are the next two
+        |u_t|, the norm of what was quantized.
+    ranges : array, shape (T,)
+        r_t, the dynamic ranges.
+    outside : array of bool, shape (T,)
+        Where u_t left the quantizer's domain and was clipped, or a gain overflowed; never under the conditions of the theorems.
+    iterates : array, shape (T + 1, n), or None
+    stepsize : float or array
+    seed : int
+    momentum : float
+        gamma; 0 for a method without momentum.
+    final : array, shape (n,)
+        x_T.
+    """
+
+    name: str
+    distance: np.ndarray
+    loss: np.ndarray
+    bits_up: np.ndarray
+    bits_down: np.ndarray
+    seconds: np.ndarray
+    inputs: np.ndarray
+    ranges: np.ndarray
+    outside: np.ndarray
+    iterates: np.ndarray | None
+    stepsize: float | np.ndarray
+    seed: int
+    momentum: float = 0.0
+    final: np.ndarray | None = field(default=None, kw_only=True)
+
+    @property
+    def recorded(self):
+        """The steps t: all of them."""
+        return np.arange(self.distance.size)
+
+    @property
+    def bits(self):
+        """Cumulative bits on the uplink, the one link whose rate the paper limits."""
+        return self.bits_up
+
+    @property
+    def steps(self):
+        """T, how many steps were made."""
+        return self.distance.size - 1
+
+    def contraction_factor(self, floor=1e-13):
+        """(|x_T - x*| / |x_0 - x*|)**(1 / T): the empirical version of equation (1).
+
+        T is the last step, or the first one at which the distance has fallen to `floor` times the first distance:
+        from there on rounding would be measured. A run that diverged to infinity is measured up to its last finite step.
+        """
+        if not self.distance[0] > 0:
+            return float("nan")
+        ratio = self.distance / self.distance[0]
+        last = int(np.flatnonzero(np.isfinite(ratio))[-1])
+        low = np.flatnonzero(ratio[: last + 1] <= floor)
+        last = int(low[0]) if low.size else last
+        return float(max(ratio[last], floor * 1e-3) ** (1 / last)) if last else float("nan")
+
+    def __repr__(self):
+        factor = f"{self.contraction_factor():.4f}" if self.steps else "none"
+        return f"Run({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up, contraction factor {factor})"
+
+
+class Trace(NamedTuple):
+    """Where the loop writes a history; empty means not recorded."""
+
+    distance: np.ndarray
+    loss: np.ndarray
+    iterates: np.ndarray
+    final: np.ndarray
+
+    @classmethod
+    def blank(cls, steps, dim, record):
+        """An empty trace for `steps` steps, with room for what is to be recorded."""
+        record = record if isinstance(record, (tuple, list, set)) else (record,)
+        for what in record:
+            _checks.choice(what, "record", ("loss", "iterates"))
+        return cls(
+            distance=np.zeros(steps + 1),
+            loss=np.zeros(steps + 1 if "loss" in record else 0),
+            iterates=np.zeros((steps + 1, dim) if "iterates" in record else (0, 0)),
+            final=np.zeros(dim),
+        )
+
+
+SLACK = 1.0 + 1e-12  # rounding may carry an input one ulp past its range
+
+
+@jit(fastmath={"reassoc", "contract"})
+def distance(x, y):
+    """|x - y|, Euclidean."""
+    squared = 0.0
+    for i in range(x.size):
+        squared += (x[i] - y[i]) ** 2
+    return np.sqrt(squared)
+
+
+@jit(fastmath={"reassoc", "contract"})
+def norm(u):
+    """|u|, Euclidean."""
+    squared = 0.0
+    for i in range(u.size):
+        squared += u[i] * u[i]
+    return np.sqrt(squared)
+
+
+@jit
+def row_of(t, recorded):
+    """Where step t is among the recorded ones, or -1."""
+    k = np.searchsorted(recorded, t)
+    return k if recorded[k] == t else -1
+
+
+ALGORITHMS = {}
+
+
+def algorithm(name, box):
+    """Decorator of a public algorithm: its name in the paper, and the class with `dqlab.method` or the compiled function that it runs."""
+
+    def mark(function):
+        function.label, function.box, function.py_func = name, box, plain(box)
+        ALGORITHMS[function.__name__] = function
+        return function
+
+    return mark
+
+
+def start(problem, quantizer, steps, x0, D):
+    """Checked (steps, x0, D), with their defaults: x0 = 0 and D = |x0 - x*|."""
+    steps = _checks.integer(steps, "steps", 1)
+    for name in ("L", "mu", "minimiser", "dim"):
+        if not hasattr(problem, name):
+            raise TypeError(
+                f"problem: expected a problem with L, mu, minimiser and dim, {given_name(type(problem))} has no {name}"
+            )
+    if not 0 < problem.mu <= problem.L < np.inf:
+        raise ValueError(f"problem: expected 0 < mu <= L < infinity, got mu = {problem.mu} and L = {problem.L}")
+    if quantizer is not None:
+        if isinstance(quantizer, type) or not hasattr(quantizer, "dim"):
+            raise TypeError(f"quantizer: expected a quantizer of dimension {problem.dim}, got {quantizer!r}")
+        if quantizer.dim != problem.dim:
+            raise ValueError(f"quantizer: expected dimension {problem.dim}, that of the problem, got {quantizer.dim}")
+    x0 = np.zeros(problem.dim) if x0 is None else _checks.vector(x0, "x0", problem.dim).astype(np.float64)
+    if D is None and problem.minimiser.size != problem.dim:
+        if quantizer is not None:
+            raise ValueError(
+                "D: the problem does not know its minimiser; give D, a bound on the distance from x0 to it"
+            )
+        return steps, x0, np.nan
+    D = float(np.linalg.norm(x0 - problem.minimiser)) if D is None else _checks.positive(D, "D", zero=True)
+    return steps, x0, D
+
+
+def checked_ranges(ranges, shape):
+    """Given dynamic ranges, checked: one positive number for every message."""
+    ranges = _checks.vector(ranges, "ranges", *shape) if len(shape) == 1 else _checks.matrix(ranges, "ranges")
+    if ranges.shape != shape:
+        raise ValueError(f"ranges: expected shape {shape}, got {ranges.shape}")
+    if ranges.size and ranges.item(ranges.argmin()) <= 0:
+        raise ValueError(f"ranges: expected positive dynamic ranges, got {ranges.min()}")
+    return ranges.astype(np.float64, copy=False)
+
+
+def warn_unless(rho, most, quantizer, name):
+    """Warn unless rho' < most, that is R > log2(rho_n / most): below, no theorem promises convergence. The run goes on."""
+    if not rho < most:
+        bits = rate(quantizer)
+        threshold = bits + math.log2(rho / most) if most > 0 else math.inf
+        _checks.warn(
+            f"{name}: {bits:.4g} bits per dimension, at or below the threshold of {threshold:.4g} above which "
+            f"linear convergence is guaranteed; the run may diverge"
+        )
+
+
+def is_compiled(problem, quantizers):
+    """Whether a method can run compiled: every verb is compiled, and all workers' quantizers are of one class."""
+    problems, asked = (problem, *getattr(problem, "problems", ())), query if query.has(problem) else gradient
+    return (
+        all(verb.is_compiled(p) for verb in (asked, value) for p in problems)
+        and all(verb.is_compiled(q) for verb in (encode, decode, quantize, inside, overflows) for q in quantizers)
+        and len({type(q) for q in quantizers}) <= 1
+    )

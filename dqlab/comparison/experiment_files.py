@@ -1,0 +1,208 @@
+"""Experiment files: the arguments of `dqlab.compare` in TOML, for people who do not write Python."""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from .. import _checks, comparison
+from ..lab import TrialStream
+from ..tables.encodings import as_utf8
+from . import specs as recipes
+
+LARGEST = 10**6  # bytes
+TABLES = ("problem", "methods")
+DEFAULTS = {"unit": "bits", "accuracy": 1e-3, "stepsizes": None, "trials": 10, "seed": 0}
+SETTINGS = ("budget", *DEFAULTS)
+# Quotes and blanks as word processors change them.
+TYPED = str.maketrans({"“": '"', "”": '"', "„": '"', "‘": "'", "’": "'", "\u00a0": " ", "\u202f": " "})
+
+
+class FileError(ValueError):
+    """An error in an experiment file: the line, what was given, and what is expected."""
+
+
+class Experiment(NamedTuple):
+    """The content of an experiment file.
+
+    Attributes
+    ----------
+    problem, methods : dict
+        As `dqlab.compare` takes them.
+    settings : dict
+        Its other arguments.
+    """
+
+    problem: dict[str, Any]
+    methods: dict[str, Any]
+    settings: dict[str, Any]
+
+    def run(self, **how: Any) -> comparison.Comparison:
+        """Compare the methods; `how` is what `dqlab.lab.sweep` takes."""
+        return comparison.compare(self.methods, self.problem, **self.settings, **how)
+
+
+def read(path: Path | str) -> Experiment:
+    """An experiment from a file, with every entry checked: each method has made one step.
+
+    Parameters
+    ----------
+    path : path-like
+        A TOML file. Files that it names are looked for beside it.
+
+    Raises
+    ------
+    FileError
+        Which names the line and the key, what was given and what is expected.
+    OSError
+        If there is no such file.
+
+    Examples
+    --------
+    >>> import pathlib, tempfile
+    >>> path = pathlib.Path(tempfile.mkdtemp(), "race.toml")
+    >>> text = "budget = 900\\n[problem]\\nkind = 'random_spectrum'\\nkappa = 5\\nn = 4\\n[methods.gd]\\nstepsise = 1"
+    >>> _ = path.write_text(text)
+    >>> read(path)
+    Traceback (most recent call last):
+    dqlab.comparison.experiment_files.FileError: race.toml, line 7: methods.gd.stepsise: gd has no such option; did you mean \
+'stepsize'? It takes x0, stepsize, record, link
+    """
+    path = Path(path)
+    if path.stat().st_size > LARGEST:
+        raise FileError(f"{path.name}: expected an experiment in TOML, got a file of {path.stat().st_size:,} bytes")
+    try:
+        text = as_utf8(path.read_bytes(), path.name)[0].decode()
+    except ValueError as error:
+        raise FileError(str(error)) from None
+    text = re.sub(r"\r\n?", "\n", text)
+    content = parsed(text, path.name)
+    try:
+        return checked(content, path.parent)
+    except recipes.Unclear as error:
+        line = line_of(text, error.place)
+        raise FileError(f"{path.name}{f', line {line}' if line else ''}: {error}") from error
+
+
+def parsed(text: str, name: str) -> dict[str, Any]:
+    """The tables of a TOML text, even if a word processor has changed its quotes."""
+    try:
+        return tomllib.loads(text)
+    except tomllib.TOMLDecodeError as error:
+        try:
+            return tomllib.loads(text.translate(TYPED))
+        except tomllib.TOMLDecodeError:
+            pass
+        reason, _, at = str(error).partition(" (at line ")
+        number = int(at.split(",")[0]) if at[:1].isdigit() else text.count("\n") + 1
+        line = (text.split("\n") + [""])[number - 1].strip()
+        raise FileError(f"{name}, line {number}: {hint(line) or reason}, in: {line}") from None
+
+
+def hint(line: str) -> str:
+    """A hint if this line has one of the common mistakes in TOML."""
+    _, _, given = line.partition("=")
+    given = given.split("#")[0].strip()
+    if not given and not line.startswith("["):
+        return "expected a key and a value, such as budget = 100000"
+    if re.fullmatch(r"[+-]?\d+,\d+", given):
+        return "expected a decimal point"
+    if re.fullmatch(r"[^\W\d][\w .-]*", given):
+        return f'expected quotes around a text: "{given}"'
+    return ""
+
+
+def checked(content: Mapping[str, Any], folder: Path) -> Experiment:
+    """The experiment that the tables describe."""
+    content = renamed(content)
+    problem = dict(recipes.words(recipes.table(content["problem"], ["problem"])))
+    if isinstance(problem.get("file"), str):
+        problem["file"] = str((folder / Path(problem["file"]).expanduser()).resolve())
+    methods = dict(recipes.table(content["methods"], ["methods"]))
+    settings = {"budget": content["budget"]}
+    settings |= {name: content[name] for name, default in DEFAULTS.items() if content.get(name, default) != default}
+    settings = {name: setting(name, value) for name, value in settings.items()}
+    held = recipes.problem(problem)
+    example = held(TrialStream(settings.get("seed", 0), 0)) if callable(held) else held
+    first = settings["stepsizes"][0] if settings.get("stepsizes") else None
+    for name, entry in comparison.named(methods, lambda: example, first).items():
+        rehearse(name, entry, example, settings["budget"], settings.get("unit", "bits"))
+    return Experiment(problem, methods, settings)
+
+
+def renamed(content: Mapping[str, Any]) -> dict[str, Any]:
+    """The top-level keys in their canonical spelling; an unknown or missing key is an error."""
+    known = {recipes.plain(name): name for name in (*SETTINGS, *TABLES)}
+    found: dict[str, Any] = {}
+    for key, value in content.items():
+        name = known.get(recipes.plain(key))
+        if name is None:
+            close = recipes.near(key, list(known.values())) or "."
+            raise recipes.Unclear([key], f"no such key{close} Known are {', '.join(known.values())}")
+        found[name] = value
+    examples = {"budget": "budget = 100000", "problem": "[problem]", "methods": "[methods.dq_gd]"}
+    for name, written in examples.items():
+        if name not in found:
+            raise recipes.Unclear(
+                [name], f"is missing; write {written}" + (", above the first [table]" * (name == "budget"))
+            )
+    return found
+
+
+def setting(name: str, value: Any) -> Any:
+    """The value of a setting, checked."""
+    try:
+        if name == "unit":
+            return _checks.choice(str(value).lower(), name, tuple(comparison.COSTS))
+        if name in ("trials", "seed"):
+            return _checks.integer(value, name, int(name == "trials"))
+        if name == "stepsizes":
+            return [_checks.positive(one, name) for one in (value if isinstance(value, list) else [value])] or None
+        return _checks.positive(value, name)
+    except (TypeError, ValueError) as error:
+        raise recipes.Unclear([name], str(error).removeprefix(f"{name}: ")) from None
+
+
+def rehearse(name: str, entry: comparison.Entry, problem: Any, budget: float, unit: str) -> None:
+    """Make one step, to find out whether the method accepts its options, and whether the budget pays for a step."""
+    place = ("methods", name)
+    options = dict(entry.options)
+    run = recipes.told(
+        lambda: comparison.run(entry.method, problem, entry.quantizer, steps=1, **options), place, options
+    )
+    if unit == "bits" and run.bits_up[-1] > budget:
+        raise recipes.Unclear(place, f"one step sends {run.bits_up[-1]} bits, more than the budget of {budget:g}")
+    if unit == "seconds" and not 0 < run.seconds[-1] <= budget:
+        raise recipes.Unclear(
+            place,
+            f"one step takes {run.seconds[-1]:g} seconds, and the budget is {budget:g}; "
+            "how long bits take says its link, such as link = { up = 1e6 }",
+        )
+
+
+def line_of(text: str, place: Sequence[str]) -> int | None:
+    """The line where a key stands, or the nearest key around it."""
+    header: tuple[str, ...] = ()
+    best, line = 0, None
+    for number, written in enumerate(text.split("\n"), 1):
+        if match := re.match(r"\s*\[([^\[\]]+)\]\s*(#.*)?$", written):
+            header = keys(match[1])
+            found = header
+        elif match := re.match(r"((?:\"[^\"]*\"|'[^']*'|[\w.\s-])+)=", written):
+            found = (*header, *keys(match[1].strip()))
+        else:
+            continue
+        same = 0
+        while same < min(len(found), len(place)) and recipes.plain(found[same]) == recipes.plain(place[same]):
+            same += 1
+        if same == len(found) and same > best or same == len(place) > best:
+            best, line = same, number
+    return line
+
+
+def keys(written: str) -> tuple[str, ...]:
+    """The parts of a dotted key."""
+    return tuple(part.strip().strip("\"'") for part in re.findall(r"\"[^\"]*\"|'[^']*'|[^.]+", written))

@@ -1,0 +1,112 @@
+"""Write a comparison as a Python script or as an experiment file."""
+
+from __future__ import annotations
+
+import inspect
+import json
+import math
+from collections.abc import Mapping
+from typing import Any
+
+import numpy as np
+
+from .._jit._generic import given_name
+
+
+def script(compared: Any) -> str:
+    """The lines that repeat a comparison; see `dqlab.comparison.Comparison.code`."""
+    lines = [
+        f"    {name!r}: ({written(one.method)}, {written(one.quantizer)}, {written(dict(one.options))}),"
+        for name, one in compared.entries.items()
+    ]
+    if isinstance(compared.problem, Mapping):
+        name, source = "problem", f"problem = {written(dict(compared.problem))}"
+    elif inspect.isfunction(compared.problem):
+        name, source = compared.problem.__name__, inspect.cleandoc("\n" + inspect.getsource(compared.problem))
+    else:
+        raise ValueError(
+            "problem: expected a function of a stream, or a dict; an object that was made elsewhere has no code"
+        )
+    call = f"dq.compare(methods, {name}, {compared.budget!r}, unit={compared.unit!r}, accuracy={compared.accuracy!r}, "
+    call += f"trials={compared.trials}, seed={compared.seed})"
+    return "\n".join(["import dqlab as dq", "", source, "", "methods = {", *lines, "}", f"print({call}.table())", ""])
+
+
+def written(thing: Any) -> str:
+    """A method, a quantizer or an option as Python source."""
+    if isinstance(thing, Mapping):
+        return f"{{{', '.join(f'{key!r}: {written(value)}' for key, value in thing.items())}}}"
+    if isinstance(thing, (list, np.ndarray)) or type(thing) is tuple:
+        return f"[{', '.join(written(one) for one in np.asarray(thing, object).tolist())}]"
+    if isinstance(thing, (float, np.floating)):
+        return repr(float(thing)) if math.isfinite(thing) else f"float({str(float(thing))!r})"
+    module = getattr(thing, "__module__", None) or type(thing).__module__
+    if not module.startswith("dqlab."):
+        return repr(thing)
+    package = f"dq.{module.split('.')[1]}"
+    if inspect.isfunction(thing):
+        return f"{package}.{thing.__name__}"
+    if hasattr(thing, "basis"):
+        return f"dq.lattices.named({thing.name!r})"
+    takes = [name for name in inspect.signature(type(thing)).parameters if hasattr(thing, name)]
+    return (
+        f"{package}.{given_name(type(thing))}({', '.join(f'{name}={written(getattr(thing, name))}' for name in takes)})"
+    )
+
+
+def experiment(compared: Any) -> str:
+    """A comparison as the experiment file that `dqlab run` reads; see `dqlab.comparison.Comparison.toml`."""
+    from . import specs
+
+    if not isinstance(compared.problem, Mapping):
+        raise ValueError(
+            "problem: expected a dict such as {'kind': 'random_spectrum', 'kappa': 10.0}; "
+            "a file cannot hold a function or an object"
+        )
+    lines = [f"{name} = {value(getattr(compared, name))}" for name in ("budget", "unit", "accuracy", "trials", "seed")]
+    lines += ["", "[problem]", *(f"{key(name)} = {value(one)}" for name, one in compared.problem.items())]
+    for name, one in compared.entries.items():
+        try:
+            entry = {"method": one.method} if isinstance(one.method, str) else renamed(one.method)
+            if one.quantizer is not None:
+                entry["quantizer"] = specs.simple(one.quantizer, compared.dim)
+            entry |= {option: specs.simple(given, compared.dim) for option, given in one.options}
+        except ValueError as error:
+            raise ValueError(f"methods: {name}: {error}") from None
+        lines += ["", f"[methods.{key(name)}]", *(f"{key(option)} = {value(given)}" for option, given in entry.items())]
+    return "\n".join([*lines, ""])
+
+
+def renamed(method: Any) -> dict[str, Any]:
+    """The entry of a method that is a function or a class."""
+    from . import specs
+
+    if inspect.isfunction(method):
+        name = str(getattr(method, "__name__", ""))
+        if specs.METHODS.get(name) is not method:
+            raise ValueError(f"expected a method of dqlab.algorithms, got {method!r}")
+        return {"method": name}
+    entry = specs.described(method)
+    return {"method": entry.pop("kind"), **entry}
+
+
+def key(name: str) -> str:
+    """A key of a TOML file, in quotes where it needs them."""
+    return name if name.isascii() and name.replace("_", "").replace("-", "").isalnum() else value(name)
+
+
+def value(given: Any) -> str:
+    """A value as TOML writes it.
+
+    Examples
+    --------
+    >>> value({"kind": "TopK", "kept": 3, "sure": True, "of": [1e-3, "a"]})
+    '{ kind = "TopK", kept = 3, sure = true, of = [0.001, "a"] }'
+    """
+    if isinstance(given, Mapping):
+        return f"{{ {', '.join(f'{key(name)} = {value(one)}' for name, one in given.items())} }}"
+    if isinstance(given, (list, tuple)):
+        return f"[{', '.join(value(one) for one in given)}]"
+    if isinstance(given, str):
+        return json.dumps(given, ensure_ascii=False).replace("\x7f", "\\u007f")
+    return str(given).lower() if isinstance(given, bool) else repr(given)

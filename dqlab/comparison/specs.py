@@ -1,0 +1,371 @@
+"""Turn the names and plain values of an experiment file into methods, quantizers and problems."""
+
+from __future__ import annotations
+
+import difflib
+import functools
+import inspect
+import re
+import warnings
+from collections.abc import Callable, Mapping, Sequence
+from numbers import Integral
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from .. import algorithms, clock, data, lattices, networks, problems, quantizers
+from .._jit._generic import given_name
+from ..algorithms._engine.entry_point import QUANTIZER
+from ..algorithms._engine.method import step
+
+GENERATED: dict[str, Callable[..., Any]] = {
+    "random_spectrum": problems.random_spectrum,
+    "worst_case_quadratic": problems.worst_case_quadratic,
+    "nesterov_chain": problems.nesterov_chain,
+    "worker_least_squares": problems.worker_least_squares,
+    "AbsoluteRegression": problems.AbsoluteRegression.planted,
+    "DecentralisedQuadratics": problems.DecentralisedQuadratics.planted,
+    "DecentralisedRobust": problems.DecentralisedRobust.planted,
+}
+OF_DATA: dict[str, Callable[..., Any]] = {
+    "LeastSquares": problems.LeastSquares.from_data,
+    "SparseLeastSquares": problems.SparseLeastSquares.from_data,
+    "Logistic": problems.Logistic.from_data,
+    "split_least_squares": problems.split_least_squares,
+    "AbsoluteRegression": problems.AbsoluteRegression.from_data,
+    "Hinge": problems.Hinge.from_data,
+    "LogisticOracle": problems.LogisticOracle.from_data,
+    "DecentralisedLogistic": problems.DecentralisedLogistic.from_data,
+    "DecentralisedRobust": problems.DecentralisedRobust.from_data,
+}
+QUANTIZERS = {name: getattr(quantizers, name) for name in quantizers.__all__ if name[0].isupper()}
+PARTS = QUANTIZERS | {name: getattr(place, name) for place in (clock, networks) for name in place.__all__}
+METHODS: dict[str, Callable[..., Any]] = {
+    **{name: one for name, one in algorithms.ALGORITHMS.items() if "X0" not in inspect.signature(one).parameters},
+    **{name: one for name in algorithms.__all__ if (one := getattr(algorithms, name)) in step.classes},
+}
+NAMED = ("ranges", "method")  # options that a function of dqlab.algorithms can stand for
+OF_RUNS = ("x0", "ranges", "record", "link")  # options of `dqlab.run` for a class with `dqlab.method`
+WORDS = ("kind", "data", "file", "method", "quantizer")  # keys that recipes read themselves
+READING = tuple(name for name in inspect.signature(data.read).parameters if name != "path")
+
+# Numeric options whose signatures do not say so, by an annotation or a default.
+_INTEGERS = frozenset(
+    "batch bits block columns degree digits dim kept levels m most n nodes repeats rows sent size steps tensors "
+    "workers".split()
+)
+_REALS = frozenset(
+    "D L alpha bound centre clip covering_radius delta epsilon exponent fast gamma high kappa least lookahead low "
+    "mean minimiser momentum mu order p penalty points probability q radius rate ridge seconds share slow spacing "
+    "stepsize strength top trace x0".split()
+)
+
+
+class Unclear(ValueError):
+    """An entry that cannot be understood.
+
+    Attributes
+    ----------
+    place : tuple of str
+        The keys that lead to it.
+    reason : str
+    """
+
+    def __init__(self, place: Sequence[str], reason: str) -> None:
+        super().__init__(f"{'.'.join(place)}: {reason}")
+        self.place, self.reason = tuple(place), reason
+
+
+class Drawn(NamedTuple):
+    """A problem that is drawn again in every trial."""
+
+    kind: str
+    options: dict[str, Any]
+
+    def __call__(self, stream: Any) -> Any:
+        return made(GENERATED[self.kind], self.options, ("problem",), {"rng": stream("problem")})
+
+
+def problem(entry: Mapping[str, Any], folder: Path | str = ".") -> Any:
+    """The problem that an entry describes, or a function that draws one for every trial.
+
+    Parameters
+    ----------
+    entry : mapping
+        ``kind`` and its options; with ``data``, the name of a data set, or ``file``, the path of one's own and the
+        options of `dqlab.data.read`. If ``nodes`` does not divide the number of rows, the last rows are dropped, with
+        a warning.
+    folder : path-like
+        The folder that relative paths start from.
+
+    Raises
+    ------
+    Unclear
+        Which names the key, what was given and what is expected.
+
+    Examples
+    --------
+    >>> problem({"kind": "least squares", "data": "diabetes"}).dim
+    10
+    >>> problem({"kind": "random_spectrum", "kapa": 10})
+    Traceback (most recent call last):
+    dqlab.comparison.specs.Unclear: problem.kapa: random_spectrum has no such option; did you mean 'kappa'? It takes kappa, m, n
+    """
+    place, options = ("problem",), dict(table(entry, ("problem",)))
+    sources = [name for name in ("data", "file") if name in options]
+    if len(sources) > 1:
+        raise Unclear((*place, "file"), "expected a data set or a file, got both")
+    if not sources:
+        kind = named(options.pop("kind", None), GENERATED, (*place, "kind"))
+        draw = Drawn(kind, options)
+        checked(GENERATED[kind], options, place, {"rng"})
+        return draw
+    kind = named(options.pop("kind", "LeastSquares"), OF_DATA, (*place, "kind"))
+    if sources == ["file"]:
+        how = {name: options.pop(name) for name in READING if name in options}  # keys of dqlab.data.read
+        found = told(lambda: data.read(Path(folder, str(options.pop("file"))).expanduser(), **how), (*place, "file"))
+        if found.y is None:
+            raise Unclear((*place, "file"), "no column to explain; say which it is, such as target = 'price'")
+    else:
+        found = told(lambda: data.load(options.pop("data")), (*place, "data"))
+    first, second, *others = inspect.signature(OF_DATA[kind]).parameters
+    if "nodes" in others:
+        found = _drop_remainder(found, next((value for key, value in options.items() if plain(key) == "nodes"), None))
+    return made(OF_DATA[kind], options, place, {first: found.X, second: found.y})
+
+
+def _drop_remainder(found: data.Dataset, nodes: Any) -> data.Dataset:
+    """The data without the last rows that keep `nodes` from dividing their number; a file cannot slice them itself."""
+    rows = found.X.shape[0]
+    # The problem itself refuses an invalid number of nodes, and data without targets.
+    if found.y is None or not isinstance(nodes, Integral) or not 0 < int(nodes) < rows or not rows % int(nodes):
+        return found
+    each, extra = divmod(rows, int(nodes))
+    note = f"{found.name}: dropped the last {extra} of {rows} rows, so that each of {nodes} nodes gets {each}"
+    warnings.warn(note, stacklevel=3)
+    return found._replace(X=found.X[:-extra], y=found.y[:-extra])
+
+
+def method(
+    entry: Any, held: Any, place: Sequence[str], stepsize: float | None = None
+) -> tuple[Any, Any, dict[str, Any]]:
+    """The method, the quantizer and the options that an entry describes.
+
+    Parameters
+    ----------
+    entry : mapping or str
+        ``method``, its options, and ``quantizer``; or the name of a method that needs neither.
+    held : problem
+        The problem that it will run on, which determines the dimension.
+    place : sequence of str
+        The keys that lead to the entry; the last one is the method unless the entry names it.
+    stepsize : float, optional
+        For methods that need one, if the entry has none.
+
+    Examples
+    --------
+    >>> method({"method": "EF21", "stepsize": 0.1, "quantizer": "sign"}, problem({"data": "diabetes"}), ["mine"])
+    Traceback (most recent call last):
+    dqlab.comparison.specs.Unclear: mine.quantizer: unknown 'sign'; did you mean 'ScaledSign'?
+    >>> method({"quantizer": {"kind": "top-k", "kept": 2}}, problem({"data": "diabetes"}), ["DQ-GD"])
+    ('dq_gd', TopK(kept=2, dim=10), {})
+    """
+    options = {"method": entry} if isinstance(entry, str) else dict(table(entry, place))
+    if "method" not in options and plain(place[-1]) not in map(plain, METHODS):
+        raise Unclear(place, f"has no method, such as method = 'dq_gd'{near(place[-1], list(METHODS))}")
+    name = named(options.pop("method", place[-1]), METHODS, (*place, "method"))
+    chosen, known = METHODS[name], {"dim": held.dim, "bound": getattr(held, "bound", 1.0)}
+    known |= {} if stepsize is None else {"stepsize": stepsize}
+    quantizer = options.pop("quantizer", None)
+    if isinstance(quantizer, list):
+        quantizer = [part(one, (*place, "quantizer"), QUANTIZERS, known) for one in quantizer]
+    elif quantizer is not None:
+        quantizer = part(quantizer, (*place, "quantizer"), QUANTIZERS, known)
+    if isinstance(chosen, type):
+        _refuse_text(options.get("x0"), inspect.Parameter("x0", inspect.Parameter.KEYWORD_ONLY), (*place, "x0"))
+        of_run = {key: built(options.pop(key), key, place, known) for key in OF_RUNS if key in options}
+        return made(chosen, options, place, known), quantizer, of_run
+    over = [key for key in QUANTIZER if key in inspect.signature(chosen).parameters]
+    needs = [key for key in over if inspect.signature(chosen).parameters[key].default is inspect.Parameter.empty]
+    if quantizer is None and needs:
+        raise Unclear(place, f"{name} needs a quantizer, such as quantizer = {{ kind = 'UniformScalar', levels = 16 }}")
+    if quantizer is not None and not over:
+        raise Unclear((*place, "quantizer"), f"{name} sends numbers as they are, and takes none")
+    first = next(iter(inspect.signature(chosen).parameters))
+    return name, quantizer, checked(chosen, options, place, {first, *over, "steps", "seed"}, known)
+
+
+def part(entry: Any, place: Sequence[str], among: Mapping[str, Any], known: Mapping[str, Any]) -> Any:
+    """A quantizer, a link or a network: a name, or a table with ``kind`` and its options."""
+    options = {"kind": entry} if isinstance(entry, str) else dict(table(entry, place))
+    inside = place if isinstance(entry, str) else (*place, "kind")
+    return made(among[named(options.pop("kind", None), among, inside)], options, place, known)
+
+
+def made(thing: Callable[..., Any], options: Mapping[str, Any], place: Sequence[str], known: Mapping[str, Any]) -> Any:
+    """Call `thing` with its options, and with those of the `known` values that it has parameters for."""
+    takes = inspect.signature(thing).parameters
+    given = checked(thing, options, place, set(), known)
+    asked = {
+        name: known[name]
+        for name, one in takes.items()
+        if name in known and name not in given and (one.default is one.empty or name == "dim")
+    }
+    return told(lambda: thing(**given, **asked), place, takes)
+
+
+def checked(
+    thing: Callable[..., Any],
+    options: Mapping[str, Any],
+    place: Sequence[str],
+    elsewhere: set[str],
+    known: Mapping[str, Any] | None = None,
+) -> dict[str, Any]:
+    """The options under their proper names, with tables turned into what they describe; an unknown or missing option is an error."""
+    takes = inspect.signature(thing).parameters
+    known = {} if known is None else known
+    free = [name for name, one in takes.items() if name not in elsewhere and one.kind is not one.VAR_KEYWORD]
+    name_of = thing.__qualname__.removesuffix(".planted").removesuffix(".from_data")
+    found: dict[str, Any] = {}
+    for key, value in options.items():
+        name = next((name for name in free if plain(name) == plain(key)), None)
+        if name is None:
+            listed = [name for name in free if name not in known]
+            all_of_them = f"It takes {', '.join(listed)}" if listed else "It takes none"
+            raise Unclear((*place, key), f"{name_of} has no such option{near(key, listed) or '.'} {all_of_them}")
+        _refuse_text(value, takes[name], (*place, key))
+        found[name] = built(value, name, place, known)
+    missing = [name for name in free if takes[name].default is inspect.Parameter.empty and name not in found]
+    missing = [name for name in missing if name not in known]
+    if missing:
+        raise Unclear(place, f"{name_of} needs {' and '.join(missing)}")
+    return found
+
+
+def _refuse_text(value: Any, parameter: inspect.Parameter, place: Sequence[str]) -> None:
+    """Refuse text for a numeric or Boolean option: "0.1" would reach the compiler, and "false" would count as true."""
+    if isinstance(value, (list, tuple)):
+        for element in value:
+            _refuse_text(element, parameter, place)
+    elif isinstance(value, str) and (expected := _describe_type(parameter)):
+        hint = "; write it without quotes" if re.fullmatch(r"[-+.\d][-+.\d_eE]*|inf|true|false", value) else ""
+        raise Unclear(place, f"expected {expected}, got {value!r}{hint}")
+
+
+def _describe_type(parameter: inspect.Parameter) -> str:
+    """What a numeric or Boolean parameter takes, for a message; "" for any other parameter."""
+    annotation = getattr(parameter.annotation, "__forward_arg__", parameter.annotation)  # NamedTuple wraps strings
+    types = {getattr(annotation, "__name__", str(annotation)), type(parameter.default).__name__}
+    if "str" in types:
+        return ""
+    if "bool" in types:
+        return "true or false"
+    if "float" in types or parameter.name in _REALS:
+        return "a number"
+    return "an integer" if "int" in types or parameter.name in _INTEGERS else ""
+
+
+def built(value: Any, name: str, place: Sequence[str], known: Mapping[str, Any]) -> Any:
+    """The value of an option: a table becomes the object that it describes, and some names become functions."""
+    inside = (*place, name)
+    if isinstance(value, Mapping):
+        return part({"kind": "Link", **value} if name == "link" else value, inside, PARTS, known)
+    if name == "lattice":
+        return told(lambda: lattices.named(value), inside)
+    if name in NAMED and isinstance(value, str):
+        functions = {key: one for key in algorithms.__all__ if inspect.isfunction(one := getattr(algorithms, key))}
+        return functions[named(value, functions, inside)]
+    return value
+
+
+def told(work: Callable[[], Any], place: Sequence[str], takes: Mapping[str, Any] | None = None) -> Any:
+    """What `work` returns; its errors are reported with their place in the file."""
+    try:
+        return work()
+    except Unclear:
+        raise
+    except (TypeError, ValueError, OSError) as error:
+        name, _, reason = str(error).partition(": ")
+        if takes and name in takes and reason:
+            raise Unclear((*place, name), reason) from error
+        raise Unclear(place, str(error).removeprefix("name: ")) from error
+
+
+def named(name: Any, among: Mapping[str, Any], place: Sequence[str]) -> str:
+    """The name in the library's spelling: capitals, blanks and hyphens do not matter."""
+    found = {plain(known): known for known in among}
+    if name is None:
+        raise Unclear(place, f"is missing; expected one of {', '.join(among)}")
+    if not isinstance(name, str):
+        raise Unclear(place, f"expected a name, got {name!r}")
+    if plain(name) not in found:
+        hint = near(name, list(among))
+        raise Unclear(place, f"unknown {name!r}{hint or '; expected one of ' + ', '.join(among)}")
+    return found[plain(name)]
+
+
+def near(name: str, among: Sequence[str]) -> str:
+    """A hint with similar names."""
+    short = {plain(known): known for known in among}
+    close = difflib.get_close_matches(plain(name), short, n=2, cutoff=0.6)
+    close = close or [known for known in short if len(plain(name)) > 2 and plain(name) in known][:2]
+    return f"; did you mean {' or '.join(repr(short[key]) for key in close)}?" if close else ""
+
+
+@functools.cache
+def plain(name: str) -> str:
+    """A name without capitals, blanks and the like, for comparison."""
+    return re.sub(r"[\W_]+", "", str(name)).lower()
+
+
+def table(entry: Any, place: Sequence[str]) -> Mapping[str, Any]:
+    """The entry, which has to be a table."""
+    if not isinstance(entry, Mapping):
+        raise Unclear(place, f"expected a table of keys and values, got {entry!r}")
+    return words(entry)
+
+
+def words(entry: Mapping[str, Any]) -> dict[str, Any]:
+    """An entry whose keys are spelled as in `WORDS`."""
+    return {next((word for word in WORDS if word == plain(key)), key): value for key, value in entry.items()}
+
+
+def described(thing: Any, dim: int | None = None) -> dict[str, Any]:
+    """The entry that describes a quantizer, a method or a link of the library: the inverse of reading one.
+
+    Raises
+    ------
+    ValueError
+        For an object without a name in the library.
+
+    Examples
+    --------
+    >>> described(quantizers.TopK(kept=3, dim=6), dim=6)
+    {'kind': 'TopK', 'kept': 3}
+    """
+    kind = given_name(type(thing))
+    if (PARTS | METHODS).get(kind) is not type(thing):
+        raise ValueError(f"expected a part of dqlab that has a name, got {thing!r}")
+    entry: dict[str, Any] = {"kind": kind}
+    for name, one in inspect.signature(type(thing)).parameters.items():
+        value = getattr(thing, name)
+        if value is None or name == "dim" and value == dim:
+            continue
+        written = simple(value, dim)
+        if one.default is one.empty or one.default != written:
+            entry[name] = written
+    return entry
+
+
+def simple(value: Any, dim: int | None = None) -> Any:
+    """The value of an option in the form that a file can hold."""
+    if isinstance(value, (bool, int, float, str)):
+        return value
+    if inspect.isfunction(value) and getattr(algorithms, name := str(getattr(value, "__name__", "")), None) is value:
+        return name
+    if hasattr(value, "tolist"):
+        return value.tolist()
+    if hasattr(value, "basis"):
+        return value.name
+    if isinstance(value, (list, tuple)) and not hasattr(value, "_fields"):
+        return [simple(one, dim) for one in value]
+    return described(value, dim)

@@ -1,0 +1,362 @@
+"""Trials over a grid: paired, in parallel, resumable, on one machine or on a cluster.
+
+    trial(stream, **params) -> outputs          one cell: one choice of parameters, one trial number
+    sweep(trial, grid, trials, seed) -> Sweep   all cells -> a frame of labelled rows
+
+The result does not depend on the backend, the number of jobs, the order of the work, or how often it was interrupted.
+Between processors or BLAS libraries, floating-point results may differ by rounding, which a long run can amplify. A
+store does not record the processor.
+"""
+
+import functools
+import inspect
+import itertools
+import json
+import os
+import traceback
+import uuid
+import warnings
+from collections.abc import Mapping
+from contextlib import closing, nullcontext
+from typing import NamedTuple
+
+import numpy as np
+
+from .. import _checks, streams
+from .._provenance.sources import SOURCE_DIGEST, Search
+from .fingerprint import fingerprint, qualified_name, state, versions
+from .loaded_code import OtherSources
+from .results import Failure, Sweep, frame_of, rows_to_text, scalar
+from .store import FORMAT, Store, canonical
+
+_RESERVED = ("stream", "trial")
+_IN_PROCESS = (None, "threading", "sequential")  # backends whose workers share the memory of this process
+_IMPORT_ID = uuid.uuid4().hex
+
+
+class TrialStream(NamedTuple):
+    """The random streams of one trial: ``stream("problem")`` is ``streams.stream(seed, "trial", trial, "problem")``."""
+
+    seed: int
+    trial: int
+
+    def __call__(self, *key):
+        return streams.stream(self.seed, "trial", self.trial, *key)
+
+
+class SweepWarning(UserWarning):
+    """Some cells of a sweep failed."""
+
+
+def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progress=True, changed="refuse"):
+    """Run a function over a grid of parameters, several times each, in parallel.
+
+    Trial number k draws from the same streams in every cell, so two cells of one trial differ by their parameters alone
+    (paired comparison). Linear algebra runs on one thread inside a cell: results do not depend on the number of cores.
+
+    Parameters
+    ----------
+    trial : callable
+        ``trial(stream, **params)`` returns a dict of scalars and one-dimensional numeric arrays, or a list of such
+        dicts (several rows). ``stream("purpose")`` is a numpy Generator; see :class:`TrialStream`.
+    grid : dict or list of dict
+        Name -> list of values (every combination is run), or the list of combinations. A value is a number, a string
+        or None. For other objects give name -> {label: object}: the trial receives the object, the frame holds its
+        label.
+    trials : int
+        How often each combination is run, at least 1.
+    seed : int
+        Non-negative.
+    store : str or path-like, optional
+        A folder. Every finished cell is written there at once and is not run again, so a sweep that was killed resumes where
+        it was, with the same bytes at the end. Trials and grid may grow. ``Sweep.read(store)`` opens it at any time.
+    backend : str, optional
+        "threading" (default), "loky" (processes), "sequential", "dask" (the active Dask client), or another joblib
+        backend.
+    jobs : int, optional
+        How many cells run at a time; by default one per core, or one per thread of a Dask cluster.
+    progress : bool
+        Whether to show a progress bar (in a notebook or a terminal).
+    changed : {"refuse", "keep"}
+        What to do if finished cells in `store` were computed by different code. Code means the trial with everything it uses in its
+        notebook or script, the sources of your own and of dqlab's modules that it can reach, and the versions of the packages that
+        these import. "refuse" raises an error that says what has changed; "keep" continues, and ``meta["earlier"]`` lists which code
+        computed which cells.
+
+    Returns
+    -------
+    Sweep
+        A cell that raised or killed its worker process is left out of the frame, reported by a :class:`SweepWarning`,
+        and listed in ``failures``; with a store it is run again next time.
+
+    Raises
+    ------
+    TypeError, ValueError
+        If an argument is not as described, or the store was filled by different code or with different arguments.
+    ImportError
+        If ``backend="dask"`` and ``dask[distributed]`` is not installed.
+    dqlab.lab.loaded_code.OtherSources
+        If a worker has other sources, or another version of NumPy, SciPy or numba, than this process.
+    ConnectionError
+        If the connection to the Dask scheduler is lost.
+
+    Notes
+    -----
+    **Crashes.** When a "loky" or "dask" worker dies (out of memory, a segmentation fault), the interrupted cells are
+    run again, and a cell fails only if it also kills a worker while it runs alone. With "threading" and "sequential"
+    a crash ends your own process.
+
+    **Ctrl-C** stops the sweep, and the store keeps the finished cells. "loky" workers are killed. Threads and Dask
+    workers start no further cells, but are not killed; the results of their current cells are discarded.
+
+    **Clusters.** The sweep waits for the first Dask worker without a time limit, and uses workers that join later.
+    Large arrays are sent to each worker once, and every running cell gets its own copy. If all workers are lost and
+    none returns within five minutes, the remaining cells are reported as failed. To wait longer, as for a batch queue,
+    call ``dask.config.set({"dqlab.lost-workers-timeout": "12 hours"})``.
+
+    **Shared folders.** A store is locked against a second sweep on the same machine, except on Windows. Where the lock
+    does not hold, as between NFS clients, identical sweeps can share a store but repeat each other's work. Give
+    different sweeps different folders.
+
+    **Dynamic imports.** If the trial uses ``importlib.import_module`` or ``__import__``, its code includes each of your
+    modules that a string in the code or the grid names, or begins to name (``"methods."``). Names read from files or
+    the environment, and files loaded by path, are not detected.
+
+    Examples
+    --------
+    >>> from dqlab.lab import sweep
+    >>> def mean_error(stream, count):
+    ...     return {"error": abs(stream("sample").standard_normal(count).mean())}
+    >>> result = sweep(mean_error, {"count": [10, 1000]}, trials=50, seed=1)
+    >>> result.summary(value="error")["mean"].round(2).tolist()
+    [0.24, 0.02]
+    """
+    search = Search() if store is not None or backend not in _IN_PROCESS else None
+    names, cells, objects = _grid(grid, search)
+    if search:
+        search.note_strings(value for params, _ in cells for value in params.values() if isinstance(value, str))
+    if not callable(trial):
+        raise TypeError(f"trial: expected a function trial(stream, **params), got {trial!r}")
+    for arguments in {tuple(arguments): arguments for _, arguments in cells}.values():
+        _check_signature(trial, arguments)
+    trials, seed = _checks.integer(trials, "trials", 1), _checks.integer(seed, "seed", 0)
+    _checks.choice(changed, "changed", ("refuse", "keep"))
+    parallel = _parallel(backend, jobs)
+    manifest = {
+        "format": FORMAT,
+        "parameters": names,
+        "trial": qualified_name(trial),
+        "code": fingerprint(trial, search),
+        "seed": seed,
+        "trials": trials,
+        "cells": [params for params, _ in cells],
+        "objects": objects,
+        "versions": versions(),
+    }
+    reached = state(search) if search else {}
+    work = [(params, arguments, k) for params, arguments in cells for k in range(trials)]
+    with nullcontext() if store is None else Store(store, {**manifest, "reached": reached}, changed) as kept:
+        manifest = kept.manifest if kept else manifest
+        rows = [kept.read(params, k) if kept else None for params, _, k in work]
+        missing = [i for i, found in enumerate(rows) if found is None]
+        errors = {}
+        with closing(_run(parallel, trial, seed, work, missing, reached.get("modules"), progress)) as outcomes:
+            for i, text, error in outcomes:
+                if error is not None:
+                    errors[i] = Failure(work[i][0], work[i][2], error)
+                    continue
+                if kept:
+                    kept.write(work[i][0], work[i][2], text)
+                rows[i] = json.loads(text)
+    failures = [errors[i] for i in sorted(errors)]
+    if failures:
+        _report(failures, len(work))
+    return Sweep(frame_of(names, work, rows), manifest, failures)
+
+
+def _grid(grid, search):
+    """Names, [(labels as plain values, arguments)], and the fingerprints of labelled objects."""
+    if isinstance(grid, Mapping):
+        axes = {name: _axis(name, values) for name, values in grid.items()}
+        combinations = [dict(zip(axes, choice, strict=True)) for choice in itertools.product(*axes.values())]
+        objects = {
+            name: {label: fingerprint(value, search) for label, value in values.items()}
+            for name, values in grid.items()
+            if isinstance(values, Mapping)
+        }
+    elif isinstance(grid, (list, tuple)) and grid and all(isinstance(entry, Mapping) for entry in grid):
+        combinations = [{name: (scalar(name, v),) * 2 for name, v in entry.items()} for entry in grid]
+        objects = {}
+    else:
+        raise TypeError(f"grid: expected a dict of lists or a list of dicts (not empty), got {grid!r}")
+    names = list(dict.fromkeys(name for entry in combinations for name in entry))
+    for name in names:
+        if not isinstance(name, str) or not name.isidentifier() or name in _RESERVED:
+            raise ValueError(f"grid: expected parameter names other than {', '.join(_RESERVED)}, got {name!r}")
+    cells = [({n: pair[0] for n, pair in c.items()}, {n: pair[1] for n, pair in c.items()}) for c in combinations]
+    seen = set()
+    for params, _ in cells:
+        if canonical(params) in seen:
+            raise ValueError(f"grid: expected different combinations, got {params} twice")
+        seen.add(canonical(params))
+    return names, cells, objects
+
+
+def _axis(name, values):
+    """The values of one parameter as (label, argument) pairs."""
+    if isinstance(values, Mapping):
+        if not all(isinstance(label, str) for label in values):
+            raise TypeError(f"grid: expected strings as labels of the objects for {name}, got {list(values)}")
+        pairs = list(values.items())
+    elif isinstance(values, (list, tuple, range)) or (isinstance(values, np.ndarray) and values.ndim == 1):
+        pairs = [(scalar(name, value),) * 2 for value in values]
+    else:
+        raise TypeError(f"grid: expected a list of values (or label -> object) for {name}, got {values!r}")
+    if not pairs:
+        raise ValueError(f"grid: expected at least one value for {name}, got none")
+    return pairs
+
+
+def _check_signature(trial, arguments):
+    try:
+        signature = inspect.signature(getattr(trial, "py_func", trial))
+    except (TypeError, ValueError):
+        return
+    try:
+        signature.bind(None, **arguments)
+    except TypeError as error:
+        expected = ", ".join(["stream", *arguments])
+        raise TypeError(f"trial: expected a function that can be called as trial({expected}): {error}") from None
+
+
+def _parallel(backend, jobs):
+    """joblib's settings for `backend`, checked."""
+    from joblib.parallel import BACKENDS, EXTERNAL_BACKENDS
+
+    if jobs is not None and (isinstance(jobs, bool) or not isinstance(jobs, int)):
+        raise TypeError(f"jobs: expected an integer or None, got {jobs!r}")
+    if jobs == 0:
+        raise ValueError("jobs: expected an integer other than 0 (-1 for all cores) or None, got 0")
+    backend = "threading" if backend is None else backend
+    known = sorted({*BACKENDS, *EXTERNAL_BACKENDS} - {"multiprocessing"})  # it cannot hand over cells as they finish
+    if backend not in known:
+        raise ValueError(f"backend: expected one of {', '.join(known)} or None, got {backend!r}")
+    if backend == "dask":
+        try:
+            from distributed import get_client
+        except ImportError:
+            raise ImportError("backend: 'dask' needs Dask: pip install \"dask[distributed]\"") from None
+        try:
+            get_client()
+        except ValueError:
+            raise ValueError(
+                "backend: 'dask' needs an active client. Make one before the sweep: "
+                "from dask.distributed import Client; client = Client()  # or Client('tcp://address-of-the-scheduler:8786')"
+            ) from None
+    return {"backend": backend, "n_jobs": -1 if jobs is None else jobs}
+
+
+def _run(parallel, trial, seed, work, missing, modules, progress):
+    """Run the missing cells; yields (index, rows as JSON text, None) or (index, None, traceback) as they end."""
+    from tqdm.auto import tqdm
+
+    bar = tqdm(
+        total=len(work),
+        initial=len(work) - len(missing),
+        desc=qualified_name(trial),
+        leave=False,
+        disable=None if progress else True,
+    )
+    outcomes = _dispatch(parallel["backend"], parallel["n_jobs"], trial, seed, work, missing, modules)
+    with bar, _algebra_on_one_thread(), closing(outcomes):
+        for i, text, error in outcomes:
+            if isinstance(error, OtherSources):
+                raise error
+            bar.update()
+            yield i, text, error
+
+
+def _dispatch(backend, jobs, trial, seed, work, missing, modules):
+    """Choose the runner for `backend`; returns its generator of outcomes."""
+    from .processes import run_in_processes, run_tasks
+
+    pack = None if backend in _IN_PROCESS else _build_packer(trial, modules, backend)
+
+    def bind(i):
+        return functools.partial(_run_cell, i, stream=TrialStream(seed, work[i][2]), parent=_identify_process())
+
+    def build_task(i):
+        arguments = work[i][1]
+        return functools.partial(bind(i), pack(arguments).open if pack else lambda: (trial, arguments))
+
+    if backend == "dask":
+        from .dask_backend import run_on_cluster
+
+        return run_on_cluster(lambda i: (bind(i), pack(work[i][1])), missing, jobs)
+    if backend == "loky":
+        return run_in_processes(build_task, missing, jobs)
+    return run_tasks(map(build_task, missing), backend, jobs)
+
+
+def _build_packer(trial, modules, backend):
+    """A function that packs the trial with a cell's arguments for another process."""
+    from .pickling import Packer, renew_workers
+
+    packer, parcels = Packer(modules), {}
+    if backend == "loky":
+        renew_workers(packer.loaded)
+
+    def pack(arguments):
+        if id(arguments) not in parcels:  # all trials of these parameters share one parcel
+            # Objects come before numbers, so that cells with the same objects have a common prefix, which is sent once.
+            objects = [value for value in arguments.values() if not isinstance(value, (int, float, str, type(None)))]
+            parcels[id(arguments)] = packer.pack((trial, *objects, arguments))
+        return parcels[id(arguments)]
+
+    return pack
+
+
+def _identify_process():
+    """The pid alone is not unique across machines and containers, and a forked child inherits the random part."""
+    return _IMPORT_ID, os.getpid()
+
+
+def _run_cell(i, load, stream, parent):
+    """One cell, in whichever process: its rows as JSON text, or the traceback."""
+    in_worker = _identify_process() != parent
+    if in_worker:
+        _one_thread()
+    try:
+        trial, *_, arguments = load()
+        return i, rows_to_text(trial(stream, **arguments), arguments), None
+    except OtherSources as error:
+        return i, None, error
+    except (Exception, SystemExit) if in_worker else Exception:  # noqa: B030
+        return i, None, traceback.format_exc()
+
+
+@functools.cache
+def _one_thread():
+    """Keep this worker process to one thread of linear algebra from now on."""
+    _algebra_on_one_thread()
+
+
+def _algebra_on_one_thread():
+    """Limit linear algebra to one thread. The limit applies only to loaded libraries, so SciPy's, which compiled code calls, is loaded first.
+
+    Two threads add up in another order than one, and results must not depend on the number of threads.
+    """
+    import scipy.linalg.cython_blas
+    from threadpoolctl import threadpool_limits
+
+    return threadpool_limits(1, "blas")
+
+
+def _report(failures, total):
+    shown = "\n".join(f"{f.params}, trial {f.trial}:\n{f.traceback}" for f in failures[:3])
+    more = f"... and {len(failures) - 3} more\n" if len(failures) > 3 else ""
+    warnings.warn(
+        f"{len(failures)} of {total} cells failed, all others are kept (see .failures):\n{shown}{more}",
+        SweepWarning,
+        stacklevel=3,
+    )

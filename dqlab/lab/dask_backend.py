@@ -1,0 +1,263 @@
+"""Run the cells of a sweep on a Dask cluster whose workers may join, leave or die. Needs the extra cluster.
+
+Dask reruns the tasks of a dead worker until they have killed several more, and then fails all of them alike. Here a
+cell sets a flag on the scheduler while it runs. A rerun that finds the flag returns at once, and the cell is
+submitted again to run alone in a worker. It fails only if that worker dies, too.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import collections
+import contextlib
+import functools
+import hashlib
+import queue
+import threading
+import time
+import uuid
+import warnings
+from collections.abc import Callable, Generator, Iterator
+from concurrent import futures
+from typing import Any, NamedTuple
+
+import dask
+import numpy as np
+from dask.utils import parse_timedelta
+from distributed import Client, Event, Future, KilledWorker, get_client
+
+from .pickling import Parcel
+from .processes import Outcome, describe_death
+
+Call = Callable[[Callable[[], Any]], Outcome]  # runs a cell, given the function that unpacks its parcel
+
+_BACKLOG = 500  # tasks submitted ahead: an adaptive cluster grows only if it sees work waiting
+_LARGE = 2**16  # bytes from which data are sent once per worker instead of once per cell
+_CHUNK = 2**18  # bytes in a piece of a large pickle
+_POLL = 0.25  # seconds between two queries for the number of threads
+_WARN_AFTER = 10.0  # seconds without workers
+_MAX_RESTARTS = 3  # of a cell that Dask gives up before it starts, while the sweep makes no progress
+
+
+class _Attempt(NamedTuple):
+    """One attempt to run a cell. `flag` names the event that is set while it runs."""
+
+    cell: int
+    flag: str
+    alone: bool = False
+
+
+def run_on_cluster(
+    build: Callable[[int], tuple[Call, Parcel]], cells: list[int], jobs: int
+) -> Generator[Outcome, None, None]:
+    """Yield the outcomes of `cells` from the active client's cluster. Closing the generator cancels the rest."""
+    dispatcher = _Dispatcher(get_client(), build, cells, jobs)
+    try:
+        yield from dispatcher.run()
+    except (futures.CancelledError, OSError) as error:
+        raise ConnectionError(
+            "backend: the Dask scheduler does not answer any more, or has cancelled the sweep's tasks"
+        ) from error
+    finally:
+        dispatcher.cancel()
+
+
+class _Dispatcher:
+    """Keeps a cluster supplied with cells, and resubmits those whose worker died."""
+
+    def __init__(self, client: Client, build: Callable[[int], tuple[Call, Parcel]], cells: list[int], jobs: int):
+        self._client, self._build, self._jobs = client, build, jobs
+        self._data, self._workers = _SharedData(client), _Workers(client)
+        self._waiting = collections.deque(_Attempt(cell, uuid.uuid4().hex) for cell in cells)
+        self._submitted: dict[_Attempt, Future] = {}
+        self._ended: queue.SimpleQueue[tuple[_Attempt, futures.Future[Outcome | None]]] = queue.SimpleQueue()
+        self._restarts: collections.Counter[int] = collections.Counter()
+
+    def run(self) -> Iterator[Outcome]:
+        while self._waiting or self._submitted:
+            self._workers.poll()
+            if self._waiting and self._ended.empty() and len(self._submitted) < self._count_slots():
+                self._submit(self._waiting.popleft())
+                continue
+            try:
+                attempt, result = self._ended.get(timeout=_POLL)
+            except queue.Empty:
+                if self._workers.are_lost():
+                    yield from self._fail_remaining()
+                    return
+                continue
+            yield from self._collect(attempt, result)
+
+    def cancel(self) -> None:
+        if self._client.status == "running":
+            with contextlib.suppress(OSError):
+                self._client.cancel([*self._submitted.values(), *self._data.futures.values()])
+
+    def _count_slots(self) -> int:
+        """How many tasks may be with the scheduler. Negative `jobs` count back from all threads, as in joblib."""
+        if self._jobs == -1:
+            return _BACKLOG + 2 * self._workers.threads
+        return self._jobs if self._jobs > 0 else max(1, self._workers.threads + 1 + self._jobs)
+
+    def _submit(self, attempt: _Attempt) -> None:
+        call, parcel = self._build(attempt.cell)
+        # The partial hides the named tuples from Dask, which would search and rebuild them.
+        task = functools.partial(_run_attempt, attempt, call, parcel._replace(data=b"", arrays=[]))
+        with warnings.catch_warnings():
+            warnings.filterwarnings("ignore", "Sending large graph")  # see _SharedData
+            pieces = self._data.split(parcel)
+            future = self._client.submit(task, *pieces, key=f"cell-{uuid.uuid4().hex}", priority=int(attempt.alone))
+        self._submitted[attempt] = future
+        # Fetched on the client's event loop: Future.result() blocks if the worker dies with the result in its memory.
+        loop: Any = self._client.loop
+        fetched = asyncio.run_coroutine_threadsafe(self._fetch(future), loop.asyncio_loop)
+        fetched.add_done_callback(lambda result: self._ended.put((attempt, result)))
+
+    async def _fetch(self, future: Future) -> Outcome | None:
+        return await self._client.gather(future, asynchronous=True)
+
+    def _collect(self, attempt: _Attempt, result: futures.Future[Outcome | None]) -> Iterator[Outcome]:
+        self._submitted.pop(attempt).release()
+        try:
+            outcome = result.result()
+        except KilledWorker as error:
+            if not self._was_interrupted(attempt):
+                yield from self._restart(attempt, error)
+                return
+            outcome = None
+        self._restarts.clear()
+        if outcome is not None:
+            yield outcome
+            return
+        Event(attempt.flag, self._client).clear()
+        if attempt.alone:
+            yield attempt.cell, None, describe_death("The log of the Dask worker may give the cause.")
+        else:
+            self._waiting.appendleft(_Attempt(attempt.cell, uuid.uuid4().hex, alone=True))
+
+    def _was_interrupted(self, attempt: _Attempt) -> bool:
+        return bool(Event(attempt.flag, self._client).is_set())
+
+    def _restart(self, attempt: _Attempt, error: KilledWorker) -> Iterator[Outcome]:
+        """Resubmit a cell that was only queued on the workers that died."""
+        self._restarts[attempt.cell] += 1
+        if self._restarts[attempt.cell] <= _MAX_RESTARTS:
+            self._waiting.append(attempt)
+        else:
+            yield attempt.cell, None, f"{error}\nNotRun: workers keep dying before this cell starts\n"
+
+    def _fail_remaining(self) -> Iterator[Outcome]:
+        for attempt in [*self._submitted, *self._waiting]:
+            if attempt.alone or attempt in self._submitted and self._was_interrupted(attempt):
+                yield attempt.cell, None, "WorkerDied: a worker died while it ran this cell, and no worker is left\n"
+            else:
+                yield attempt.cell, None, "NotRun: the cluster lost all its workers, and none came back\n"
+
+
+class _Workers:
+    """The size of a cluster, and how long it has been without workers."""
+
+    def __init__(self, client: Client) -> None:
+        self.threads = 0
+        self._client = client
+        self._timeout = parse_timedelta(dask.config.get("dqlab.lost-workers-timeout", "5 minutes"))
+        self._polled, self._last_seen = -float("inf"), time.monotonic()
+        self._had_workers = self._warned = False
+
+    def poll(self) -> None:
+        if self._client.status != "running":
+            raise ConnectionError(f"the client is {self._client.status}")
+        if time.monotonic() - self._polled < _POLL:
+            return
+        self.threads = sum(self._client.nthreads().values())
+        self._polled = time.monotonic()
+        if self.threads:
+            self._last_seen, self._had_workers, self._warned = self._polled, True, False
+        elif not self._warned and self._polled - self._last_seen > _WARN_AFTER:
+            self._warned = True
+            warnings.warn(
+                "the Dask cluster has no workers, and the sweep is waiting for them. "
+                f"If none are on their way, start some: dask worker {self._client.scheduler_info()['address']}",
+                stacklevel=2,
+            )
+
+    def are_lost(self) -> bool:
+        """Whether all workers have gone for good. The first ones may take any time, as in a batch queue."""
+        return self._had_workers and self._polled - self._last_seen > self._timeout
+
+
+class _SharedData:
+    """The large parts of parcels, as tasks whose results every worker fetches once.
+
+    Unlike scattered data, a task can be submitted before there are workers, and survives their death.
+    """
+
+    def __init__(self, client: Client) -> None:
+        self.futures: dict[int | bytes, Future] = {}
+        self._client = client
+        self._chunks: dict[int, list[tuple[bytes, np.ndarray]]] = {}
+
+    def split(self, parcel: Parcel) -> tuple[list[Any], list[Any]]:
+        """The chunks of the pickle and the arrays of a parcel, with futures in place of the large ones."""
+        if id(parcel) not in self._chunks:  # parcels that hold the same trial begin with the same chunks
+            data = np.frombuffer(parcel.data, np.uint8)
+            tail = data.size - data.size % 4096  # holds the cell's own parameters, so it is kept short
+            chunks = np.split(data, [*range(_CHUNK, tail, _CHUNK), tail])
+            self._chunks[id(parcel)] = [(hashlib.blake2b(chunk.data).digest(), chunk) for chunk in chunks]
+        return (
+            [self._share(digest, chunk) for digest, chunk in self._chunks[id(parcel)]],
+            [self._share(id(array), array) for array in parcel.arrays],
+        )
+
+    def _share(self, key: int | bytes, array: np.ndarray) -> Any:
+        if array.nbytes < _LARGE:
+            return array
+        if key not in self.futures or self.futures[key].status == "error":
+            self.futures[key] = self._client.submit(np.asarray, array, key=f"data-{uuid.uuid4().hex}")
+        return self.futures[key]
+
+
+class _Gate:
+    """A readers-writer lock: the cells in a worker process run together, except those that must run alone."""
+
+    def __init__(self) -> None:
+        self._entrance = threading.Lock()
+        self._changed = threading.Condition()
+        self._running = 0
+
+    @contextlib.contextmanager
+    def run_alone(self) -> Iterator[None]:
+        with self._entrance:
+            with self._changed:
+                self._changed.wait_for(lambda: self._running == 0)
+            yield
+
+    @contextlib.contextmanager
+    def run_together(self) -> Iterator[None]:
+        with self._entrance, self._changed:
+            self._running += 1
+        try:
+            yield
+        finally:
+            with self._changed:
+                self._running -= 1
+                self._changed.notify_all()
+
+
+_gate = _Gate()
+
+
+def _run_attempt(
+    attempt: _Attempt, call: Call, empty: Parcel, chunks: list[np.ndarray], arrays: list[np.ndarray]
+) -> Outcome | None:
+    """Run a cell in a worker. Returns None if another worker died during this same attempt."""
+    running = Event(attempt.flag, get_client())
+    if running.is_set():
+        return None
+    with _gate.run_alone() if attempt.alone else _gate.run_together():
+        running.set()
+        # Copies, so that a trial that writes to its arguments does not change those of later cells.
+        parcel = empty._replace(data=b"".join(chunk.data for chunk in chunks), arrays=[a.copy() for a in arrays])
+        outcome = call(parcel.open)
+        running.clear()
+    return outcome

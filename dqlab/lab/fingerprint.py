@@ -1,0 +1,303 @@
+"""The fingerprint of code, which distinguishes the results of different states of a program.
+
+For functions in a notebook or a script it covers their code and what they use there (``fingerprint``). For modules, the user's own and those
+of dqlab, it covers the source files that can be reached (:mod:`dqlab._provenance.sources`). For installed packages it covers the versions (``state``).
+"""
+
+import functools
+import hashlib
+import importlib
+import pickle
+import sys
+import types
+from pathlib import Path
+
+import numpy as np
+
+from .._provenance import bytecode
+from .._provenance.sources import SOURCE_DIGEST, is_installed
+from . import loaded_code as running
+
+__all__ = [
+    "SOURCE_DIGEST",
+    "Verb",  # noqa: F822  (by __getattr__)
+    "fingerprint",
+    "is_installed",
+    "qualified_name",
+    "registered_verbs",
+    "source_of",
+    "state",
+    "versions",
+]
+
+
+def __getattr__(name):
+    """`Verb`, which was also released under this module."""
+    if name != "Verb":
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    from .._jit._generic import Verb
+
+    return Verb
+
+
+def qualified_name(trial):
+    """Module and name of a function, also behind ``functools.partial`` and ``jit``."""
+    while isinstance(trial, functools.partial):
+        trial = trial.func
+    trial = source_of(trial)
+    named = trial if hasattr(trial, "__qualname__") else type(trial)
+    return f"{named.__module__}.{named.__qualname__}"
+
+
+def source_of(thing):
+    """The Python function behind a compiled one. Algorithms are plain functions with a `py_func` that several may share, so they stand for themselves."""
+    return thing if isinstance(thing, types.FunctionType) else getattr(thing, "py_func", thing)
+
+
+def fingerprint(subject, search=None):
+    """Digest of a function or value with everything that it reaches in its notebook or script.
+
+    It covers a function's bytecode, constants, defaults, closure and the globals that it reads. So it changes with a helper in another notebook
+    cell, but not with a comment. Functions of dqlab and of installed packages count by name only.
+
+    Parameters
+    ----------
+    subject : object
+    search : dqlab._provenance.sources.Search, optional
+        Collects the modules that the subject reaches.
+
+    Raises
+    ------
+    TypeError
+        If a value that the function reaches cannot be pickled.
+
+    Examples
+    --------
+    >>> fingerprint((1, 2)) == fingerprint((1, 2.0))
+    False
+    """
+    digest = hashlib.blake2b(digest_size=16)
+    for part in _parts(subject, _Trace(search or _NoSearch())):
+        digest.update(part.encode() + b"\0")
+    return digest.hexdigest()
+
+
+def state(search):
+    """The result of a search, as a store records it: modules with their digests, and packages with their versions.
+
+    Examples
+    --------
+    >>> from dqlab._provenance.sources import Search
+    >>> search = Search()
+    >>> state(search)
+    {'modules': {}, 'packages': {}}
+    """
+    found = search.result()
+    return {
+        "modules": {name: running.digest(name, digest) for name, digest in found.modules.items()},
+        "packages": {name: running.version_of(name) for name in sorted(found.packages)},
+    }
+
+
+class _NoSearch:
+    """A search that does nothing, for when only the fingerprint is needed: searching source files is slow."""
+
+    def use(self, module, names):
+        pass
+
+    def read(self, uses):
+        pass
+
+    def note_strings(self, strings):
+        pass
+
+    def note_dynamic_import(self):
+        pass
+
+
+class _Trace:
+    """The objects that a fingerprint has visited, to break cycles. References are kept so that no id is used twice."""
+
+    def __init__(self, search):
+        self.search = search
+        self.seen = {}
+
+    @functools.cached_property
+    def verbs(self):
+        return sorted(registered_verbs(), key=lambda verb: verb.__name__)
+
+
+def is_verb(thing):
+    """Whether something is a verb. There are none before `dqlab._jit._generic` is loaded, and loading it here would take a second."""
+    generic = sys.modules.get("dqlab._jit._generic")
+    return generic is not None and type(thing) is generic.Verb
+
+
+def registered_verbs():
+    """All verbs in the modules of this process, each once."""
+    verb = getattr(
+        sys.modules.get("dqlab._jit._generic"), "Verb", None
+    )  # once: there are some 100,000 names to look at
+    spaces = [vars(module) for module in list(sys.modules.values()) if isinstance(module, types.ModuleType)]
+    found = (value for space in spaces for value in list(space.values()) if type(value) is verb)
+    return list({id(value): value for value in found}.values())
+
+
+def _parts(subject, trace):
+    """The texts that identify `subject`."""
+    if isinstance(subject, (tuple, list, dict)) and type(subject).__module__ == "builtins":
+        yield f"{type(subject).__name__} {len(subject)}"
+        for item in subject.items() if isinstance(subject, dict) else subject:
+            yield from _parts(item, trace)
+        return
+    if isinstance(subject, str):
+        trace.search.note_strings([subject])
+    elif subject is importlib.import_module:  # under whichever name
+        trace.search.note_dynamic_import()
+    if getattr(subject, "targetoptions", {}).get("fastmath"):
+        yield "fastmath"
+    subject = source_of(subject)
+    if isinstance(subject, (types.FunctionType, types.MethodType, type, functools.partial)) or is_verb(subject):
+        if id(subject) in trace.seen:
+            return
+        trace.seen[id(subject)] = subject
+        _note_module(subject, trace.search)
+    if isinstance(subject, functools.partial):
+        yield "partial"
+        yield from _parts((subject.func, subject.args, subject.keywords), trace)
+    elif isinstance(subject, types.MethodType):
+        yield from _parts((subject.__func__, subject.__self__), trace)
+    elif isinstance(subject, types.ModuleType):
+        yield f"module {subject.__name__}"
+        trace.search.use(subject.__name__, ())
+    elif isinstance(subject, (types.BuiltinFunctionType, np.ufunc)) or _is_installed(subject):
+        yield f"name {getattr(subject, '__module__', '')}.{getattr(subject, '__qualname__', repr(subject))}"
+        if isinstance(subject, type):
+            yield from _kernel_parts(subject, trace)
+    elif isinstance(subject, types.FunctionType):
+        yield from _function_parts(subject, trace)
+    elif isinstance(subject, type):
+        yield from _class_parts(subject, trace)
+    elif is_verb(subject):
+        yield from _parts((subject._stub, list(subject._kernels.items())), trace)
+    else:
+        yield from _parts(type(subject), trace)
+        yield from (
+            _parts(tuple(subject), trace) if isinstance(subject, tuple) else [_digest_of_value(subject, trace.search)]
+        )
+
+
+def _note_module(subject, search):
+    name = getattr(subject, "__module__", None)
+    if name in sys.modules and name != "__main__" and hasattr(subject, "__qualname__"):
+        search.use(name, (subject.__qualname__.split(".")[0],))
+
+
+def _function_parts(function, trace):
+    for code in bytecode.nested(function.__code__):
+        yield bytecode.text_of(code)
+    yield from _parts((function.__defaults__ or (), function.__kwdefaults__ or {}), trace)
+    uses = bytecode.uses(function.__code__, function.__globals__.get("__package__") or "")
+    trace.search.read(uses)
+    around = {name: cell.cell_contents for name, cell in zip(function.__code__.co_freevars, function.__closure__ or ())}
+    scope = {**function.__globals__, **around}
+    for name in sorted({name[0] for name in uses.names} & scope.keys()):
+        yield name
+        if isinstance(scope[name], types.ModuleType):
+            for _, *attributes in sorted(used for used in uses.names if used[0] == name):
+                yield from _attribute_parts(scope[name], attributes, trace)
+        else:
+            yield from _parts(scope[name], trace)
+
+
+def _attribute_parts(module, attributes, trace):
+    """What ``module.a.b`` refers to; in a module of the user's own it may have been assigned a new value."""
+    yield f"module {module.__name__}"
+    trace.search.use(module.__name__, tuple(attributes))
+    value = module
+    while attributes and isinstance(value, types.ModuleType) and not _is_installed(value):
+        value, *attributes = getattr(value, attributes[0], None), *attributes[1:]
+    if not isinstance(value, types.ModuleType):
+        yield from _parts(value, trace)
+
+
+def _class_parts(cls, trace):
+    """A class of the user's own: its methods, and the kernels that were registered for it."""
+    yield cls.__qualname__
+    for base in cls.__bases__:
+        yield from _parts(base, trace)
+    for name, member in sorted(vars(cls).items()):
+        member = getattr(member, "fget", getattr(member, "__func__", member))
+        if isinstance(member, (types.FunctionType, int, float, str)) and name not in _NOT_COUNTED:
+            yield name
+            yield from _parts(member, trace)
+    yield from _kernel_parts(cls, trace)
+
+
+_NOT_COUNTED = ("__module__", "__firstlineno__", "__doc__")
+
+
+def _kernel_parts(cls, trace):
+    """The kernels of a class that are not dqlab's own."""
+    for verb in trace.verbs:
+        kernel = verb._kernels.get(cls)
+        if kernel is not None and not getattr(kernel, "__module__", "").startswith("dqlab."):
+            yield verb.__name__
+            yield from _parts(kernel, trace)
+
+
+def _is_installed(subject):
+    """Whether a function, class, verb or module comes from dqlab, Python or an installed package."""
+    if not (isinstance(subject, (types.FunctionType, type, types.ModuleType)) or is_verb(subject)):
+        return False
+    name = (subject.__name__ if isinstance(subject, types.ModuleType) else subject.__module__) or "__main__"
+    if name == "__main__":  # a notebook or a script, whatever started it
+        return False
+    file = getattr(sys.modules.get(name), "__file__", None)
+    if file is None or name.split(".")[0] == "dqlab":
+        return name.split(".")[0] in {"dqlab", *sys.stdlib_module_names}
+    return is_installed(Path(file))
+
+
+class _Classes(pickle.Pickler):
+    """A pickler that only reports the functions and classes inside a value to a search."""
+
+    def __init__(self, search):
+        super().__init__(self, protocol=5, buffer_callback=lambda buffer: None)
+        self._search = search
+
+    def write(self, data):
+        return len(data)
+
+    def reducer_override(self, value):
+        if isinstance(value, (type, types.FunctionType)):
+            _note_module(value, self._search)
+        return NotImplemented
+
+
+def _digest_of_value(value, search):
+    import joblib
+
+    try:
+        if not isinstance(value, (int, float, str, bytes, np.ndarray, np.generic, type(None))):
+            _Classes(search).dump(value)
+        return joblib.hash(value)
+    except Exception as error:
+        raise TypeError(
+            f"trial: it reads a {type(value).__name__} that cannot be pickled ({error}), so its code "
+            "has no fingerprint. Make that object inside the trial"
+        ) from error
+
+
+def versions():
+    """The versions of Python, dqlab and the packages that it uses, and the digest of dqlab's sources."""
+    import platform
+    from importlib.metadata import PackageNotFoundError, version
+
+    found = {"python": platform.python_version(), "sources": SOURCE_DIGEST}
+    for name in ("dqlab", "numpy", "numba", "scipy"):
+        try:
+            found[name] = version(name)
+        except PackageNotFoundError:
+            found[name] = "not installed"
+    return found

@@ -1,0 +1,215 @@
+"""Send a trial and its arguments to another process, with everything that was registered for their classes.
+
+Whatever can be imported is sent by its name. Functions and classes from a notebook or a script are sent themselves, with the kernels that verbs
+have for them; the other process registers these for the class that it receives.
+"""
+
+from __future__ import annotations
+
+import importlib
+import io
+import itertools
+import operator
+import pickle
+import sys
+import threading
+import uuid
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any, NamedTuple
+
+import cloudpickle
+import numpy as np
+
+from .._jit._generic import Verb, build_dispatcher, for_python  # noqa: F401  (for_python was released here)
+from .._jit.pickling import read_definition
+from .fingerprint import fingerprint, registered_verbs
+from .loaded_code import Loaded, OtherSources, loaded, others, read_numeric_versions
+
+# One thread of a worker compares the modules and the rest reuse its answer: a module that a faster thread is still
+# importing would look edited.
+_checking = threading.Lock()
+
+
+class Registration(NamedTuple):
+    """The `kernel` of a `verb` for a class; or, for a verb that is sent itself, its own function, with None as the class."""
+
+    verb: Verb
+    subject: type | None
+    kernel: Any
+    compiled: bool
+    state: str
+
+
+class Parcel(NamedTuple):
+    """A packed value. Its arrays are stored separately, so that joblib can share large ones between processes."""
+
+    data: bytes
+    parts: int
+    arrays: list[np.ndarray]
+    loaded: Loaded
+    versions: tuple[tuple[str, str], ...] = ()
+
+    def open(self) -> Any:
+        """Unpack the value, in any process; raises :class:`dqlab.lab.loaded_code.OtherSources` if this process would run different code."""
+        _check_versions(self.versions)
+        with _checking:
+            names = others(self.loaded)
+        if names:
+            raise OtherSources(
+                f"backend: a worker runs another state of {', '.join(names)} than this process. Give it the same sources and "
+                "restart it (with Dask: client.restart())"
+            )
+        unpickler = pickle.Unpickler(io.BytesIO(self.data), buffers=self.arrays)
+        value, *later = [unpickler.load() for _ in range(self.parts)]
+        # Register only after all verbs, classes and kernels are complete, since they refer to each other.
+        for registration in sorted(itertools.chain(*later), key=lambda each: each.subject is not None):
+            _register(registration)
+        return value
+
+
+def _check_versions(expected: tuple[tuple[str, str], ...]) -> None:
+    """Refuse to compute with other packages than the sender's, whose versions the results are labelled with."""
+    found = dict(read_numeric_versions())
+    if differences := [f"{name} {found[name]} instead of {v}" for name, v in expected if found[name] != v]:
+        raise OtherSources(
+            f"backend: a worker runs {', '.join(differences)}, so its results could differ from those of this process. "
+            "Install the same versions everywhere, and restart the processes that run other ones"
+        )
+
+
+class Packer:
+    """Packs values for other processes; what several values share is examined only once.
+
+    Parameters
+    ----------
+    modules : iterable of str
+        The modules that have to be the same in the other process.
+
+    Examples
+    --------
+    >>> Packer().pack((len, [1, 2])).open()
+    (<built-in function len>, [1, 2])
+    """
+
+    def __init__(self, modules: Iterable[str] = ()) -> None:
+        self.loaded = loaded(modules)
+        self._verbs = registered_verbs()
+        self._arrays: dict[tuple[int, int], np.ndarray] = {}
+        self._states: dict[int, str] = {}
+
+    def pack(self, value: Any) -> Parcel:
+        """`value` as a parcel."""
+        file, arrays = io.BytesIO(), []
+
+        def beside(buffer: Any) -> None:
+            array = np.frombuffer(buffer.raw(), np.uint8)
+            arrays.append(self._arrays.setdefault((array.ctypes.data, array.size), array))
+
+        pickler = _Pickler(file, self, beside)
+        pickler.dump(value)
+        parts = 1
+        while pickler.met:  # kernels may refer to further classes
+            met, pickler.met = pickler.met, []
+            pickler.dump([registration for each in met for registration in self._registrations(each)])
+            parts += 1
+        return Parcel(file.getvalue(), parts, arrays, self.loaded, read_numeric_versions())
+
+    def state_of(self, function: Any) -> str:
+        """A text that changes whenever the function, or anything that it reaches, does."""
+        if id(function) not in self._states:
+            options = getattr(function, "targetoptions", {})
+            self._states[id(function)] = fingerprint((function, sorted((name, repr(v)) for name, v in options.items())))
+        return self._states[id(function)]
+
+    def _registrations(self, met: type | Verb) -> Iterator[Registration]:
+        """What was registered for a class outside dqlab, or with a verb that is sent itself."""
+        if isinstance(met, Verb):
+            yield Registration(met, None, met._stub, False, "")
+        for verb in [met] if isinstance(met, Verb) else self._verbs:
+            for subject in met.classes if isinstance(met, Verb) else [met]:
+                kernel = verb._kernels.get(subject)
+                if kernel is not None and not kernel.__module__.startswith("dqlab."):
+                    yield Registration(verb, subject, kernel, subject not in verb._python_only, self.state_of(kernel))
+
+
+class _Pickler(cloudpickle.Pickler):
+    def __init__(self, file: io.BytesIO, packer: Packer, beside: Callable[[Any], None]) -> None:
+        super().__init__(file, protocol=5, buffer_callback=beside)
+        self._packer = packer
+        self.met: list[type | Verb] = []  # classes and verbs whose registrations have to be sent, too
+
+    def reducer_override(self, value: Any) -> Any:
+        from_numba = str(type(value).__module__).startswith("numba.")  # what one of its decorators returned
+        if (from_numba or isinstance(value, Verb)) and (place := _place(value)):
+            return _import, place
+        if from_numba and (definition := read_definition(value)):  # a compiled function: its source is sent
+            return _rebuild, (self._packer.state_of(value), *definition)
+        if isinstance(value, (Verb, type)):
+            self.met.append(value)
+        return (_verb, (_name_of(value),)) if isinstance(value, Verb) else super().reducer_override(value)
+
+
+def _place(value: Any) -> tuple[str, str] | None:
+    """Module and name of an object that can be imported."""
+    name, attribute = getattr(value, "__module__", None), getattr(value, "__qualname__", "")
+    found: Any = sys.modules.get(name) if name and name != "__main__" else None
+    for part in attribute.split("."):
+        found = getattr(found, part, None)
+    return (name, attribute) if name and found is value else None
+
+
+def _import(module: str, name: str) -> Any:
+    return operator.attrgetter(name)(importlib.import_module(module))
+
+
+_dispatchers: dict[tuple[str, str], Any] = {}
+
+
+def _rebuild(state: str, function: Any, signatures: list[Any] | None, options: dict[str, Any]) -> Any:
+    """Return the dispatcher of a function that arrived: one for all parcels, and a new one after it has changed."""
+    key = state, repr((signatures, options["locals"]))
+    if key not in _dispatchers:
+        _dispatchers[key] = build_dispatcher(function, signatures, **options)
+    return _dispatchers[key]
+
+
+_imported: dict[str, str] = {}  # module -> digest, for what loky's workers may have imported: they outlive a sweep
+
+
+def renew_workers(now: Loaded) -> None:
+    """End loky's workers if a module that they may have imported has changed: they would continue with the old one."""
+    from joblib.externals.loky import get_reusable_executor
+
+    modules = dict(now[1])
+    if any(_imported.get(name, digest) != digest for name, digest in modules.items()):
+        get_reusable_executor().shutdown()
+        _imported.clear()
+    _imported.update(modules)
+
+
+_names: dict[int, tuple[Verb, str]] = {}  # verbs that were defined in a notebook or a script, here or elsewhere
+_registered: dict[tuple[Verb, type], str] = {}
+
+
+def _name_of(verb: Verb) -> str:
+    return _names.setdefault(id(verb), (verb, uuid.uuid4().hex))[1]
+
+
+def _verb(name: str) -> Verb:
+    """The verb of this name; a new one gets its function when the parcel is complete."""
+    verb = next((verb for verb, known in _names.values() if known == name), None) or Verb.__new__(Verb)
+    _names[id(verb)] = (verb, name)
+    return verb
+
+
+def _register(registration: Registration) -> None:
+    """Register what has arrived, unless this process already has the same, or is the one that defined it."""
+    verb, subject, kernel, compiled, state = registration
+    if subject is None:
+        if not hasattr(verb, "_kernels"):
+            verb.__init__(kernel)  # type: ignore[misc]
+        return
+    known = _registered.get((verb, subject))
+    if known != state and (known or subject not in verb._kernels):
+        verb.register(subject, compiled=compiled)(kernel)
+        _registered[verb, subject] = state

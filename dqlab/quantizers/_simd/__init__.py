@@ -1,0 +1,1 @@
+"""The quantizers' loops over vector registers."""
