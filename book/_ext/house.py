@@ -13,10 +13,6 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
 LIBRARY = Path(__file__).resolve().parents[2] / "dqlab"
-BEHIND = {  # what `lab` is made of
-    *("bytecode", "changes", "fingerprint", "outlines", "results", "running"),
-    *("saved", "saved_first", "sources", "store", "travel"),
-}
 
 
 def parts() -> dict[str, str]:
@@ -68,10 +64,7 @@ class House(SphinxDirective):
 
     def run(self) -> list[Any]:
         said = parts()
-        rows = [
-            "".join(f"<li><code>{name}</code> {escape(said[name])}</li>" for name in row if name not in BEHIND)
-            for row in layers()
-        ]
+        rows = ["".join(f"<li><code>{name}</code> {escape(said[name])}</li>" for name in row) for row in layers()]
         html = "".join(f"<ul>{row}</ul>" for row in rows if row)
         return [nodes.raw("", f'<div class="dq-house">{html}</div>', format="html")]
 

@@ -1,1 +1,1 @@
-"""The boundary to numba's internals: which private names exist, and the code that depends on them."""
+"""Everything that knows about numba's internals: compiling, generic functions, the cache of kernels, vector loops."""

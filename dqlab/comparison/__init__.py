@@ -21,6 +21,13 @@ from . import export as scripts
 from . import ranking, tuning
 from .tuning import TRIALS as TUNING
 
+# Not public, but ``import *`` has given them since the first release.
+_RELEASED = [
+    "COSTS", "Entry", "Sweep", "TUNING", "TrialStream", "as_tuple", "bands", "curves", "draw", "error_left", "given_name",
+    "label", "named", "problem_of", "race", "run", "run_for_seconds", "scripts", "sweep", "tuning",
+]  # fmt: skip
+__all__ = ["Comparison", "compare", *_RELEASED]
+
 
 class Entry(NamedTuple):
     """One entry of a comparison: a method, its quantizer, and its options."""

@@ -29,6 +29,13 @@ from .loaded_code import OtherSources
 from .results import Failure, Sweep, frame_of, rows_to_text, scalar
 from .store import FORMAT, Store, canonical
 
+# Not public, but ``import *`` has given them since the first release.
+_RELEASED = [
+    "FORMAT", "OtherSources", "SOURCE_DIGEST", "Search", "Store", "canonical", "fingerprint", "frame_of",
+    "qualified_name", "rows_to_text", "scalar", "state", "streams", "versions",
+]  # fmt: skip
+__all__ = ["Failure", "Sweep", "SweepWarning", "TrialStream", "sweep", *_RELEASED]
+
 _RESERVED = ("stream", "trial")
 _IN_PROCESS = (None, "threading", "sequential")  # backends whose workers share the memory of this process
 _IMPORT_ID = uuid.uuid4().hex

@@ -19,7 +19,7 @@ import numpy as np
 if TYPE_CHECKING:
     from pandas import DataFrame, Series
 
-FORMAT = 2  # format 1, without "file", is what the first release wrote: see saved_first.py
+FORMAT = 2  # format 1, without "file", is what the first release wrote: see format_v1.py
 
 
 def describe(frame: DataFrame) -> dict[str, Any]:

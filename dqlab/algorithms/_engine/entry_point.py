@@ -1,4 +1,4 @@
-"""The door for every method, the library's or one's own: `dqlab.run`."""
+"""`dqlab.run`, the entry point for every method, the library's or a user's."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Call an algorithm's box: compiled, or as plain Python if one of its verbs is not compiled."""
+"""Call the loop of a method: compiled, or as plain Python if one of its generic functions is not compiled."""
 
 from numba.core.errors import NumbaError
 
