@@ -43,7 +43,7 @@ book: $(BOOK) ## build the book in _build/html, every chapter executed (ONLY=boo
 test: $(TEST) ## everything: style, notebooks (the book is then made of what they show), types, kernels uncompiled and bounds-checked, all tests, browser
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
-	$(BIN)/python -m pytest -p tests.notebooks -q -n $(WORKERS) --dist loadfile --nbval-lax --nbval-current-env book
+	$(BIN)/python -m pytest -p tests.support.notebooks -q -n $(WORKERS) --dist loadfile --nbval-lax --nbval-current-env book
 	@$(MAKE) --jobs=2 types book kernels
 	$(BIN)/python -m pytest -q -n $(WORKERS) --dist loadfile tests
 
@@ -51,11 +51,11 @@ check: $(TEST) ## for every day: style, types, and the tests nearest to what has
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/mypy
-	@$(BIN)/python -m tests.affected $(SINCE)
+	@$(BIN)/python -m tests.support.affected $(SINCE)
 
 kernels: $(TEST) ## the contracts with kernels uncompiled (NumPy then checks every bound), and messages with bounds checked in compiled code
-	NUMBA_DISABLE_JIT=1 $(BIN)/python -m pytest -q -n $(WORKERS) -k 'not far_below and not second_moments' tests/test_contract_quantizers.py tests/test_contract_algorithms.py tests/test_contract_oracles.py tests/test_bits.py
-	NUMBA_BOUNDSCHECK=1 NUMBA_OPT=0 NUMBA_CACHE_DIR=_build/boundscheck $(BIN)/python -m pytest -q -n $(WORKERS) --dist loadfile -k 'test_bits.py or exact_and_reversible or compiled_runs' tests/test_contract_quantizers.py tests/test_bits.py tests/test_accounting.py
+	NUMBA_DISABLE_JIT=1 $(BIN)/python -m pytest -q -n $(WORKERS) -k 'not far_below and not second_moments' tests/quantizers/test_contract.py tests/algorithms/test_contract.py tests/algorithms/test_contract_oracles.py tests/bits/test_bits.py
+	NUMBA_BOUNDSCHECK=1 NUMBA_OPT=0 NUMBA_CACHE_DIR=_build/boundscheck $(BIN)/python -m pytest -q -n $(WORKERS) --dist loadfile -k 'test_bits.py or exact_and_reversible or compiled_runs' tests/quantizers/test_contract.py tests/bits/test_bits.py tests/algorithms/test_accounting.py
 
 types: $(TEST) ## mypy on every source file that is younger than the list in pyproject.toml
 	$(BIN)/mypy

@@ -2,7 +2,7 @@
 
     python3.11 .ci/lowest.py --smoke               # the library alone: README, messages and widgets, in minutes
     python3.11 .ci/lowest.py                       # all of tests/, without the built pages: an hour on two cores
-    python3.11 .ci/lowest.py tests/test_lab.py -x  # pytest's arguments
+    python3.11 .ci/lowest.py tests/lab/test_sweeps.py -x  # pytest's arguments
 
 The environments stay in _build for the next time. Only Python 3.11 and 3.12 have wheels of all these versions.
 """
@@ -16,7 +16,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 EXTRAS = ["book", "cluster", "grading", "jax", "test"]
-SMOKE = ["--noconftest", "-W", "ignore::DeprecationWarning", "tests/test_smoke.py"]
+SMOKE = ["--noconftest", "-W", "ignore::DeprecationWarning", "tests/repo/test_smoke.py"]
 
 
 def lowest(project):

@@ -27,7 +27,7 @@
     With $\mu=1$ and $L=25$ there is a twice continuously differentiable function on which heavy ball repeats
     $\frac{2592}{1225},\frac{792}{1225},-\frac{2208}{1225}$. Each matrix there has spectral radius $\frac23$, and
     $\rho(A(L)A(\mu))^{1/2}=1.609476$.
-  test: tests/test_errata_lin_heavy_ball.py::test_B1_heavy_ball_cycles
+  test: tests/papers/lin/test_errata_heavy_ball.py::test_B1_heavy_ball_cycles
   chapter: differential/heavy-ball
 - id: B2
   paper: lin
@@ -45,7 +45,7 @@
   evidence: >-
     On a quadratic the corrected matrix gives heavy ball's next point to $10^{-13}$, and the printed one is off by more than a
     tenth. For $\log\cosh$ in two coordinates the two points would have to lie at 0.5338 and 0.2887 of the segment.
-  test: tests/test_errata_lin_momentum.py::test_B2_hessian_in_the_first_block
+  test: tests/papers/lin/test_errata_momentum.py::test_B2_hessian_in_the_first_block
   chapter: differential/momentum
 - id: B3
   paper: lin
@@ -62,7 +62,7 @@
   evidence: >-
     The ranges of DQ-GD equal the sum (93); without the error of step 0, $r_1$ would be more than 10 % too small. Those of
     DQ-AGD equal (121) with the constants (118), (122) and (123), and $r_0=\lambda LD$.
-  test: tests/test_errata_lin.py::test_B3_ranges_start_at_zero
+  test: tests/papers/lin/test_errata_gradient_descent.py::test_B3_ranges_start_at_zero
   chapter: differential/differential-quantization
 - id: B4
   paper: lin
@@ -78,7 +78,7 @@
   evidence: >-
     At $t=0$ (132) says $\norm{x_0-x^*}\le0$, and (46) gives $r_0=0$, which is no range. With $\max(t,1)$ every input is in
     range.
-  test: tests/test_errata_lin_momentum.py::test_B4_power_of_zero
+  test: tests/papers/lin/test_errata_momentum.py::test_B4_power_of_zero
   chapter: differential/momentum
 - id: B5
   paper: lin
@@ -95,7 +95,7 @@
   evidence: >-
     On 20 random problems with $\kappa=10$ and $n=16$, at 10 bits per dimension, 300 to 600 of 700 inputs are longer than
     their range; none is with the exact factor.
-  test: tests/test_errata_lin_momentum.py::test_B5_ranges_with_alpha_0
+  test: tests/papers/lin/test_errata_momentum.py::test_B5_ranges_with_alpha_0
   chapter: differential/momentum
 - id: B6
   paper: lin
@@ -110,7 +110,7 @@
     $LD\,(t+1)\,\sigma_{\mathrm{GD}}^t$
   evidence: >-
     At $\kappa=9$ and $t=20$ the printed value is 86.7 times the geometric sum (93).
-  test: tests/test_errata_lin.py::test_B6_equal_ratios
+  test: tests/papers/lin/test_errata_gradient_descent.py::test_B6_equal_ratios
   chapter: differential/differential-quantization
 - id: B7
   paper: lin
@@ -125,7 +125,7 @@
     The last expression is $r_t$ itself. As a bound on the error it lacks the factor $\rho_n2^{-R}$.
   evidence: >-
     At $\rho_n2^{-R}=2$ the first error of DQ-AGD, and of DQ-HB, from $\hat x_0=x^*$ is exactly $2r_0$.
-  test: tests/test_errata_lin_momentum.py::test_B7_error_against_range
+  test: tests/papers/lin/test_errata_momentum.py::test_B7_error_against_range
   chapter: differential/momentum
 - id: B8
   paper: lin
@@ -141,7 +141,7 @@
   evidence: >-
     With $r'$ the recursion is solved by (145) to $10^{-12}$. As printed, at $\kappa=10$, $\alpha=2$ and
     $\rho_n2^{-R}=\frac14$, it is more than 100 times as large after 40 steps.
-  test: tests/test_errata_lin_momentum.py::test_B8_primes_in_149
+  test: tests/papers/lin/test_errata_momentum.py::test_B8_primes_in_149
   chapter: differential/momentum
 - id: B9
   paper: lin
@@ -156,7 +156,7 @@
     At $R=R_2$ exactly $p(\sigma)=0$, and the solution has a term $t\,\sigma^t$.
   evidence: >-
     At $R=R_2$ the quotient $r_t/\sigma^t$ grows by $\lambda\sigma/(\varphi_+-\varphi_-)$ a step, to nine digits.
-  test: tests/test_errata_lin_momentum.py::test_B9_resonance
+  test: tests/papers/lin/test_errata_momentum.py::test_B9_resonance
   chapter: differential/momentum
 - id: B10
   paper: lin
@@ -171,7 +171,7 @@
     It is $\kappa=11.444525$, where $4\kappa^{3/2}=(\kappa+1)^2$.
   evidence: >-
     At $\kappa=11.83$ $\sigma_{\mathrm{AGD}}$ is less than $\sigma_{\mathrm{GD}}$ already, by 0.00194.
-  test: tests/test_errata_lin_momentum.py::test_B10_crossing_of_the_factors
+  test: tests/papers/lin/test_errata_momentum.py::test_B10_crossing_of_the_factors
   chapter: differential/momentum
 - id: B11
   paper: lin
@@ -188,7 +188,7 @@
   evidence: >-
     $(1-\sigma_{\mathrm{GD}})\,\kappa$ is 1.980198, 1.998002 and 1.9998 at $\kappa=10^2,10^3,10^4$, and
     $(1-\sigma_{\mathrm{HB}})\sqrt\kappa$ is the same at the squares of these $\kappa$.
-  test: tests/test_errata_lin.py::test_B11_expansions_of_the_factors
+  test: tests/papers/lin/test_errata_gradient_descent.py::test_B11_expansions_of_the_factors
   chapter: differential/gradient-descent
 - id: B12
   paper: lin
@@ -204,7 +204,7 @@
   evidence: >-
     At $\kappa=3$ and $\rho_n2^{-R}=\frac18$ a run contracts by exactly 0.6875, which is (5), at every step; the abstract's
     expression is 0.625.
-  test: tests/test_errata_lin.py::test_B12_abstract_on_naive_quantization
+  test: tests/papers/lin/test_errata_gradient_descent.py::test_B12_abstract_on_naive_quantization
   chapter: differential/differential-quantization
 - id: B13
   paper: lin
@@ -219,7 +219,7 @@
     $\inf_A\sigma_A(n,R)\ge2^{-R}$
   evidence: >-
     On the line, with $\kappa=1$ and $R=2$, DQ-GD from the worst minimiser contracts by exactly $2^{-2}$ at every step.
-  test: tests/test_errata_lin_converses.py::test_B13_sign_of_the_exponent
+  test: tests/papers/lin/test_errata_converses.py::test_B13_sign_of_the_exponent
   chapter: differential/converses
 - id: B14
   paper: lin
@@ -235,7 +235,7 @@
   evidence: >-
     The instance exists at every distance $D$; it was built at 0.1 and 7. With 1.1 times the best step size, $L=5$ and
     $\mu=1$, every step multiplies the error by $-\frac56$, and the singular value is $\frac56$.
-  test: tests/test_errata_lin.py::test_B14_distance_of_the_worst_case
+  test: tests/papers/lin/test_errata_gradient_descent.py::test_B14_distance_of_the_worst_case
   chapter: differential/gradient-descent
 - id: B15
   paper: lin
@@ -253,7 +253,7 @@
   evidence: >-
     For $\kappa=2$ and $R=1$ the minimiser that is worst at $T=2$ is missed by $2.222\,D\,2^{-2}$ there, and by
     $0.049\,D\,2^{-4}$ at $T=4$.
-  test: tests/test_errata_lin_converses.py::test_B15_the_hole_moves_with_T
+  test: tests/papers/lin/test_errata_converses.py::test_B15_the_hole_moves_with_T
   chapter: differential/converses
 - id: B16
   paper: lin
@@ -270,7 +270,7 @@
   evidence: >-
     A chain with $\kappa=25$ and 60 coordinates, 12 of them quantized: DQ-GD ends 0.0077 from $x^*$, which is the length of
     the tail, with 64, $2^{12}$ and $2^{24}$ levels.
-  test: tests/test_errata_lin_converses.py::test_B16_truncation_leaves_the_tail
+  test: tests/papers/lin/test_errata_converses.py::test_B16_truncation_leaves_the_tail
   chapter: differential/converses
 - id: B17
   paper: lin
@@ -289,7 +289,7 @@
     ({cite:t}`taylor2023`).
   evidence: >-
     At $\kappa=25$ the exact least distance falls by 0.8 a step, where $\sigma_{\mathrm{HB}}=0.666667$.
-  test: tests/test_errata_lin_heavy_ball.py::test_B17_what_is_optimal
+  test: tests/papers/lin/test_errata_heavy_ball.py::test_B17_what_is_optimal
   chapter: differential/heavy-ball
 - id: B18
   paper: lin
@@ -305,7 +305,7 @@
   evidence: >-
     From $\hat x_0$ at 0.01 from $x^*$, with workers that disagree, an input is 29.4 times its range (186) with $D=0.01$, and
     the run ends 0.27 from $x^*$, where (187) promises 0.00048. With the corrected $D$ no input leaves its range.
-  test: tests/test_errata_lin_workers.py::test_B18_every_worker_must_start_within_D
+  test: tests/papers/lin/test_errata_workers.py::test_B18_every_worker_must_start_within_D
   chapter: differential/many-workers
 - id: B19
   paper: lin
@@ -323,7 +323,7 @@
     $L_k=64,32,\dots,\frac12$ with 16 bits per dimension at $\rho_n=4$: (69) is 1.2119, no convergence; with whole levels for
     three workers and silence of five the factor is at most 0.9141. For $L=8,3,1$ and $R=7$ waterfilling asks for 13.98, 5.24
     and 1.75 levels; 16, 4 and 2 are best.
-  test: tests/test_errata_lin_workers.py::test_B19_silent_workers
+  test: tests/papers/lin/test_errata_workers.py::test_B19_silent_workers
   chapter: differential/many-workers
 - id: B20
   paper: lin
@@ -343,7 +343,7 @@
     Line 4 of Algorithm 3 finds heavy ball's point to $10^{-12}$, that of Algorithm 2 misses it by more than $10^{-3}$. At
     $\rho_n=4$ and $\kappa=9$ the thresholds are 2 and 2.3219, while workers with $L=8,2$ get the rates 4 and 2 of $R=6$. Four
     workers with 3 rows each in 12 unknowns share a minimiser, and each has $\mu_k=0$.
-  test: tests/test_errata_lin_momentum.py::test_B20_slips_of_the_pen
+  test: tests/papers/lin/test_errata_momentum.py::test_B20_slips_of_the_pen
   chapter: differential/momentum
 - id: N1
   paper: lin
@@ -358,7 +358,7 @@
     Any $\hat x_0$ at which the unquantized descent starts, too.
   evidence: >-
     With varying step sizes, from a start other than 0, DQ-GD ends within one scaled quantization error of gradient descent.
-  test: tests/test_errata_lin.py::test_N1_algorithm_5_starts_anywhere
+  test: tests/papers/lin/test_errata_gradient_descent.py::test_N1_algorithm_5_starts_anywhere
   chapter: differential/differential-quantization
 - id: N2
   paper: lin
@@ -374,7 +374,7 @@
   evidence: >-
     At $\sigma_{\mathrm{GD}}=0.5$ and $\rho_n2^{-R}=0.8$ the sum (93) exceeds the printed (95) by a factor that tends to
     $1.6=0.8/0.5$.
-  test: tests/test_errata_lin.py::test_N2_error_bound_below_the_threshold
+  test: tests/papers/lin/test_errata_gradient_descent.py::test_N2_error_bound_below_the_threshold
   chapter: differential/differential-quantization
 - id: N3
   paper: lin
@@ -390,7 +390,7 @@
     efficiency 1.
   evidence: >-
     The covering radius of the unit ball by one point is 1, in dimensions 1, 2 and 5.
-  test: tests/test_errata_lin.py::test_N3_rogers_needs_a_fixed_rate
+  test: tests/papers/lin/test_errata_gradient_descent.py::test_N3_rogers_needs_a_fixed_rate
   chapter: differential/quantizers
 - id: N4
   paper: lin
@@ -406,7 +406,7 @@
   evidence: >-
     At $L=0.1$, $\kappa=10$ and $\rho_n2^{-R}=0.7$ the bound (131) exceeds the printed one by the factor $\eta=23.0886$ in the
     long run, and the printed one is negative at some steps.
-  test: tests/test_errata_lin_momentum.py::test_N4_stepsize_in_153
+  test: tests/papers/lin/test_errata_momentum.py::test_N4_stepsize_in_153
   chapter: differential/momentum
 - id: N5
   paper: lin
@@ -421,7 +421,7 @@
     $c_-\ge0$ at every rate.
   evidence: >-
     At $\kappa=10$, $R=2$ and $\rho_n=4$, with $LD=1$, $c_0=-4.459501$, $c_+=11.330485$ and $c_-=0.252239$.
-  test: tests/test_errata_lin_momentum.py::test_N5_sign_of_c_minus
+  test: tests/papers/lin/test_errata_momentum.py::test_N5_sign_of_c_minus
   chapter: differential/momentum
 - id: N6
   paper: lin
@@ -439,7 +439,7 @@
   evidence: >-
     With $\kappa=10$ and all of the error at $L$, from a distance of 1, the run stays at 0.00270, 0.00690 and 0.00739
     at 6, 10 and 30 bits per dimension. With $\alpha=1$ it reaches $10^{-12}$.
-  test: tests/test_errata_lin_momentum.py::test_N6_alpha_0_need_not_converge
+  test: tests/papers/lin/test_errata_momentum.py::test_N6_alpha_0_need_not_converge
   chapter: differential/momentum
 - id: N10
   paper: lin
@@ -458,7 +458,7 @@
   evidence: >-
     $\kappa=100$, where $\sigma_{\mathrm{GD}}=0.980$, and 2 bits on the line: a scheme that obeys (48)-(50) at every step,
     with ranges fixed in advance, brings all 48 quadratics tried within a factor of 0.29 a step over 22 steps.
-  test: tests/test_errata_lin_converses.py::test_N10_the_worker_may_dictate
+  test: tests/papers/lin/test_errata_converses.py::test_N10_the_worker_may_dictate
   chapter: differential/converses
 - id: N11
   paper: lin
@@ -473,7 +473,7 @@
     $O(\frac{\log T}T)$ where $\sigma_{\mathrm{GD}}=\rho_n2^{-R}$, because $b_t=t+1$ in (82).
   evidence: >-
     At $\kappa=3$, $R=1$ and $\rho_n=1$, $T$ times the logarithm of the gap is 2.77, 5.02 and 7.31 at $T=10,100,1000$.
-  test: tests/test_errata_lin_converses.py::test_N11_finite_T_gap_where_the_two_terms_meet
+  test: tests/papers/lin/test_errata_converses.py::test_N11_finite_T_gap_where_the_two_terms_meet
   chapter: differential/converses
 - id: N12
   paper: lin
@@ -488,7 +488,7 @@
     $|S_A|\le2^{nR'T}$
   evidence: >-
     DQ-GD at $\kappa=3$ and $R=1$, with its own ranges, reaches 3 positions in 2 steps, and 112 of 256 in 8.
-  test: tests/test_errata_lin_converses.py::test_N12_sequences_of_messages_may_meet
+  test: tests/papers/lin/test_errata_converses.py::test_N12_sequences_of_messages_may_meet
   chapter: differential/converses
 - id: N13
   paper: lin
@@ -506,7 +506,7 @@
   evidence: >-
     One bit per dimension, $\kappa=10$ and $n=300$: with (22) the distance grows past $10^6$ in 40 steps, with the sharper
     ranges the run contracts by less than 0.85 a step, and no input leaves its cube.
-  test: tests/test_own_norm.py::test_one_bit_in_three_hundred_dimensions
+  test: tests/papers/lin/test_own_norm.py::test_one_bit_in_three_hundred_dimensions
   chapter: differential/differential-quantization
 
 # Limits on Gradient Compression for Stochastic Optimization
@@ -524,7 +524,7 @@
   evidence: >-
     At $q=4$ and $d=16$ a flat vector is twice as long in $\ell_2$ as in $\ell_q$. For $0.1\,|x-1|$ on $[-1,1]$ one query
     leaves an error of 0.1; with the bound in place of its root the remark says 0.02, with the root 0.2.
-  test: tests/test_errata_mayekar_rates.py::test_A1_which_norms_and_which_power
+  test: tests/papers/mayekar/test_errata_rates.py::test_A1_which_norms_and_which_power
   chapter: precision/oracles
 - id: A2
   paper: mayekar
@@ -539,7 +539,7 @@
     $\lceil\log(2d+1)\rceil$ bits in a message of fixed length.
   evidence: >-
     At $d=1000$, $\log2001=10.967$, and the 2001 messages of SimQ have 11 bits.
-  test: tests/test_errata_mayekar_simplex.py::test_A2_bits_are_whole
+  test: tests/papers/mayekar/test_errata_simplex.py::test_A2_bits_are_whole
   chapter: precision/simq
 - id: A3
   paper: mayekar
@@ -554,7 +554,7 @@
     This bounds the number of types; the bits are its logarithm.
   evidence: >-
     At $d=k=64$ the logarithm of the number of types is 124.17, and that of the bound 156.33.
-  test: tests/test_errata_mayekar_simplex.py::test_A3_the_number_of_types_is_no_number_of_bits
+  test: tests/papers/mayekar/test_errata_simplex.py::test_A3_the_number_of_types_is_no_number_of_bits
   chapter: precision/simq-plus
 - id: A4
   paper: mayekar
@@ -571,7 +571,7 @@
   evidence: >-
     At $d=1024$ and $p=8$, $d^{2/p}=5.657$ and Theorem 3.1 allows 56.29 bits; $k=6$ needs 57 in the shortest code, $k=5$ needs
     49. With $k$ rounded down the bits of type and signs are within the theorem for all $d$ up to 399 and six values of $p$.
-  test: tests/test_errata_mayekar_simplex.py::test_A4_k_rounded_up_breaks_the_bits_of_theorem_3_1
+  test: tests/papers/mayekar/test_errata_simplex.py::test_A4_k_rounded_up_breaks_the_bits_of_theorem_3_1
   chapter: precision/simq-plus
 - id: A5
   paper: mayekar
@@ -587,7 +587,7 @@
   evidence: >-
     At $p=2$ and $k=\lceil d/15\rceil$: 29, 110 and 433 bits for $d=64,256,1024$, less than 0.43 bits per dimension and less
     than an eighth of the bound at $d=1024$.
-  test: tests/test_errata_mayekar_simplex.py::test_A5_four_times_B_is_all_that_theorem_3_1_needs
+  test: tests/papers/mayekar/test_errata_simplex.py::test_A5_four_times_B_is_all_that_theorem_3_1_needs
   chapter: precision/simq-plus
 - id: A6
   paper: mayekar
@@ -602,7 +602,7 @@
     $\min(k,d)$ places, since no more than $d$ indices can come up.
   evidence: >-
     At $d=16$ and $k=64$ a message of $55+16$ bits instead of $55+64$ decodes to what was sent.
-  test: tests/test_errata_mayekar_simplex.py::test_A6_places_for_signs
+  test: tests/papers/mayekar/test_errata_simplex.py::test_A6_places_for_signs
   chapter: precision/simq-plus
 - id: A7
   paper: mayekar
@@ -618,7 +618,7 @@
   evidence: >-
     $d=64$, $q=3$, $B=0.1$, every coordinate halfway between two levels: $\norm\cdot_q^2$ is 0.00070, the sum is 0.0000185,
     and its power $\frac2q$ is equal to the former. The bound on it is $0.280\,B^2$.
-  test: tests/test_errata_mayekar_split.py::test_A7_a_power_is_missing
+  test: tests/papers/mayekar/test_errata_split.py::test_A7_a_power_is_missing
   chapter: precision/below-two
 - id: A8
   paper: mayekar
@@ -634,7 +634,7 @@
   evidence: >-
     At $d=1024$ and $q=3$ the printed number is 5326, where $2d+\Delta_2=2050$ are to be enough; with $d'$ it is 1230, and
     with the 256 coordinates that are rotated 1536.
-  test: tests/test_errata_mayekar_split.py::test_A8_dimension_of_the_large_part
+  test: tests/papers/mayekar/test_errata_split.py::test_A8_dimension_of_the_large_part
   chapter: precision/below-two
 - id: A9
   paper: mayekar
@@ -650,7 +650,7 @@
   evidence: >-
     For 204 equal coordinates on the sphere, $d=1024$ and $q=3$, the mean squares are $0.0061\,B^2$ in $\ell_q$ and
     $0.0263\,B^2$ in $\ell_2$.
-  test: tests/test_errata_mayekar_split.py::test_A9_the_last_norm_is_the_euclidean_one
+  test: tests/papers/mayekar/test_errata_split.py::test_A9_the_last_norm_is_the_euclidean_one
   chapter: precision/below-two
 - id: A10
   paper: mayekar
@@ -666,7 +666,7 @@
     $N=2^{\lceil\log d'\rceil}$ coordinates, whose bits count.
   evidence: >-
     $\log h=0,0,0,1$ for $d'=1,2,3,4$. For $d=1024$ and $q=3$, $d/\Delta_1=204.8$, and 204 coordinates are padded to 256.
-  test: tests/test_errata_mayekar_ratq.py::test_A10_blocks_of_no_coordinates
+  test: tests/papers/mayekar/test_errata_ratq.py::test_A10_blocks_of_no_coordinates
   chapter: precision/ratq
 - id: A11
   paper: mayekar
@@ -682,7 +682,7 @@
   evidence: >-
     Over powers of two up to $2^{24}$ and $p=1.1,1.5,1.9$, $\log h$ never exceeds $\Delta_2$, and is less at $d=16$, $p=1.5$
     and at $d=2^{24}$, $p=1.1$.
-  test: tests/test_errata_mayekar_split.py::test_A11_delta_2_and_log_h
+  test: tests/papers/mayekar/test_errata_split.py::test_A11_delta_2_and_log_h
   chapter: precision/below-two
 - id: A12
   paper: mayekar
@@ -697,7 +697,7 @@
     $p\in[2,\infty]$
   evidence: >-
     At $p=1$ and $d=1024$ the $k=d^{2/p}$ of Section 4.2 takes 12.44 bits per dimension, where CUQ alone needs 3.
-  test: tests/test_errata_mayekar_converses.py::test_A12_simq_plus_is_for_p_from_2_on
+  test: tests/papers/mayekar/test_errata_converses.py::test_A12_simq_plus_is_for_p_from_2_on
   chapter: precision/lower-bounds
 - id: A13
   paper: mayekar
@@ -715,7 +715,7 @@
   evidence: >-
     No error exceeds $DB$. At $T=1$, $r=1$, $d=2^{20}$ and $p=\infty$ the first bound with $c_0=\frac18$ is $92681.9\,DB$, the
     second, with 0.106, is $108.7\,DB$, and that of Theorem 2.2 with $c_0=\frac18$ is $128\,DB$.
-  test: tests/test_errata_mayekar_converses.py::test_A13_theorems_6_1_and_6_2_need_many_queries
+  test: tests/papers/mayekar/test_errata_converses.py::test_A13_theorems_6_1_and_6_2_need_many_queries
   chapter: precision/lower-bounds
 - id: A14
   paper: mayekar
@@ -732,7 +732,7 @@
   evidence: >-
     At $d=4$ and $\delta=0.2$ a lossless message says 2.968 times the printed bound, at $d=8$ the best single bit 1.456 times.
     On a packing with a quarter of its coordinates equal, one bit says 32.05 times the corrected bound at $d=1024$.
-  test: tests/test_errata_mayekar_converses.py::test_A14_the_chi_square_bound
+  test: tests/papers/mayekar/test_errata_converses.py::test_A14_the_chi_square_bound
   chapter: precision/lower-bounds
 - id: A15
   paper: mayekar
@@ -748,7 +748,7 @@
   evidence: >-
     On the 16 points of a first-order Reed-Muller code the best test from one letter errs with probability 0.906; Fano says at
     least 0.703.
-  test: tests/test_errata_mayekar_converses.py::test_A15_fano_is_an_inequality
+  test: tests/papers/mayekar/test_errata_converses.py::test_A15_fano_is_an_inequality
   chapter: precision/lower-bounds
 - id: A16
   paper: mayekar
@@ -764,7 +764,7 @@
   evidence: >-
     The proven bound, computed without rounding constants up, never exceeds the theorem's with these. At $p=1$ it comes within
     one per cent of it, though only at $d=10^{80}$.
-  test: tests/test_errata_mayekar_rates.py::test_A16_constants_that_are_certified
+  test: tests/papers/mayekar/test_errata_rates.py::test_A16_constants_that_are_certified
   chapter: precision/oracles
 - id: A17
   paper: mayekar
@@ -783,7 +783,7 @@
     At $d=1540$ and $p=1.99$ a padded message has 10256 bits, the theorem says 9242, and with $N$ cut down it has 7956. The
     least $d$ at which $p=1.1$, 1.5 or 1.9 exceeds the theorem is 28, of every third $d$ up to 1600; with $N$ cut down none
     does.
-  test: tests/test_errata_mayekar_split.py::test_A17_padding_costs_bits
+  test: tests/papers/mayekar/test_errata_split.py::test_A17_padding_costs_bits
   chapter: precision/below-two
 - id: A18
   paper: mayekar
@@ -799,7 +799,7 @@
   evidence: >-
     At $d=2^{16}$ and $p=1.9$ the printed number is 1.08 bits per coordinate. With 2 bits a flat $y$ has $\E\norm
     Q_q^2=252\,B^2$, with $\log(d^{1/q})+2$ bits at most $1.5\,B^2$. At $p=1$ it is 4 bits, where 3 are enough for every $d$.
-  test: tests/test_errata_mayekar_split.py::test_A18_one_uniform_quantizer_for_all
+  test: tests/papers/mayekar/test_errata_split.py::test_A18_one_uniform_quantizer_for_all
   chapter: precision/below-two
 - id: A19
   paper: mayekar
@@ -814,7 +814,7 @@
     $\max\{1,\Delta_2\}$ in the logarithm, since $\Delta_2=0$ for $d\le3$.
   evidence: >-
     For $d=1,2,3$ the printed $\Delta_2$ is 0. With 1 in its place $\Delta_1=3$ at $q=3$, and $3d$ bits are sent.
-  test: tests/test_errata_mayekar_split.py::test_A19_delta_2_may_be_zero
+  test: tests/papers/mayekar/test_errata_split.py::test_A19_delta_2_may_be_zero
   chapter: precision/below-two
 - id: A20
   paper: mayekar
@@ -830,7 +830,7 @@
   evidence: >-
     At $d=1$ the printed bound is 0. One answer $\pm B$ with probabilities $\frac34$ and $\frac14$ leaves an average error of
     $DB/8$, whatever is done with it.
-  test: tests/test_errata_mayekar_rates.py::test_A20_in_one_dimension_the_logarithm_is_zero
+  test: tests/papers/mayekar/test_errata_rates.py::test_A20_in_one_dimension_the_logarithm_is_zero
   chapter: precision/oracles
 - id: A21
   paper: mayekar
@@ -845,7 +845,7 @@
     For a ball of radius 1 it is the radius.
   evidence: >-
     The $\ell_4$ ball of radius 1 in 16 dimensions has the diameter $4=2\cdot16^{1/4}$; the one of $\ell_4$ diameter 1 has 2.
-  test: tests/test_errata_mayekar_rates.py::test_A21_the_diameter_of_a_ball_is_twice_its_radius
+  test: tests/papers/mayekar/test_errata_rates.py::test_A21_the_diameter_of_a_ball_is_twice_its_radius
   chapter: precision/oracles
 - id: A22
   paper: mayekar
@@ -861,7 +861,7 @@
   evidence: >-
     The quantizer that sends nothing, $Q=0$, has $\alpha_0=0$, so that the printed bound is 0. Its runs stay where they start,
     more than 0.05 above the minimum.
-  test: tests/test_errata_mayekar_rates.py::test_A22_a_biased_quantizer_can_have_any_alpha
+  test: tests/papers/mayekar/test_errata_rates.py::test_A22_a_biased_quantizer_can_have_any_alpha
   chapter: precision/oracles
 - id: A23
   paper: mayekar
@@ -881,7 +881,7 @@
   evidence: >-
     On a packing whose first $\frac d4$ coordinates are equal (it is not maximal) their majority is one bit that says
     $469.2\,\delta^2$ at $d=1024$; on average over the translates it says $1.84\,\delta^2$.
-  test: tests/test_errata_mayekar_converses.py::test_A23_strong_data_processing_needs_independent_coordinates
+  test: tests/papers/mayekar/test_errata_converses.py::test_A23_strong_data_processing_needs_independent_coordinates
   chapter: precision/lower-bounds
 - id: A24
   paper: mayekar
@@ -898,7 +898,7 @@
   evidence: >-
     At $p=\infty$ and $d=1024$ it is $DB$ at $T=16384$. At $d=2^{20}$ the lower bound is 10 bits, and at $T=16d$ any answer
     will do.
-  test: tests/test_errata_mayekar_converses.py::test_A24_r_star_depends_on_T_while_T_is_small
+  test: tests/papers/mayekar/test_errata_converses.py::test_A24_r_star_depends_on_T_while_T_is_small
   chapter: precision/lower-bounds
 - id: A25
   paper: mayekar
@@ -915,7 +915,7 @@
   evidence: >-
     At $d=1024$ SimQ⁺ needs 12 bits, not 10, and any other needs 11. With shared randomness 1 bit is enough at $\alpha_0=\sqrt
     d\,B$; with $\alpha_0=O(B)$ order $\log d$ bits are needed, with a shared key or not (Theorem 6.1).
-  test: tests/test_errata_mayekar_converses.py::test_A25_log_d_bits_are_not_enough_for_simq_plus
+  test: tests/papers/mayekar/test_errata_converses.py::test_A25_log_d_bits_are_not_enough_for_simq_plus
   chapter: precision/lower-bounds
 - id: A26
   paper: mayekar
@@ -931,7 +931,7 @@
   evidence: >-
     A protocol that always answers the best corner of one $\alpha$ has error 0 there, where Fano promises 0.0469; on average
     over 16 points its error is 0.25.
-  test: tests/test_errata_mayekar_converses.py::test_A26_fano_bounds_a_mean_over_alpha
+  test: tests/papers/mayekar/test_errata_converses.py::test_A26_fano_bounds_a_mean_over_alpha
   chapter: precision/lower-bounds
 - id: A27
   paper: mayekar
@@ -948,7 +948,7 @@
     At $d=2^{20}$ every gradient with $\norm y_1\le B$ is within $B/10$ in the Euclidean norm of one of the points of a code
     of 1576 bits. Within $B/10$ in the $\ell_1$ norm takes at least 3.32 bits per dimension, and 1576 bits leave a flat
     gradient with a relative error above 0.997.
-  test: tests/test_errata_mayekar_simplex.py::test_A27_recovery_under_any_reasonable_loss
+  test: tests/papers/mayekar/test_errata_simplex.py::test_A27_recovery_under_any_reasonable_loss
   chapter: precision/simq
 - id: A28
   paper: mayekar
@@ -965,7 +965,7 @@
   evidence: >-
     $\lceil\log2d\rceil$ is less than $\lceil\log(2d+1)\rceil$ exactly for $d$ a power of two: 11 bits instead of 12 at
     $d=1024$.
-  test: tests/test_errata_mayekar_simplex.py::test_A28_the_zero_is_not_needed
+  test: tests/papers/mayekar/test_errata_simplex.py::test_A28_the_zero_is_not_needed
   chapter: precision/simq
 - id: A29
   paper: mayekar
@@ -983,7 +983,7 @@
     At $d=64$ the last of the four ranges is $422.8\,B$, and its levels are $140.9\,B$ apart instead of $B/3$. From $d=2^{24}$
     on there are eight ranges, of which the formula asks for $\exp(\exp(\exp(\exp1)))$, past the largest floating-point
     number.
-  test: tests/test_errata_mayekar_ratq.py::test_A29_ranges_past_every_input
+  test: tests/papers/mayekar/test_errata_ratq.py::test_A29_ranges_past_every_input
   chapter: precision/ratq
 
 # QuanTimed-DSGD: the supplement of Robust and Communication-Efficient Collaborative Learning, from which most displays are missing
@@ -1005,7 +1005,7 @@
     the consensus error after two steps is 0.09375 and the sum of the two parts 0.078125, 1.2 times less; with $f=x^2/2$ it is
     0.8 times the sum. With $f=\cos$ it is 1.316 times the sum after 4 steps, and 1.099 times after 6 at the largest $\alpha$
     that the reconstructed theorem admits.
-  test: tests/test_errata_reisizadeh_nonconvex.py::test_C1_messages_and_later_gradients_are_not_independent
+  test: tests/papers/reisizadeh/test_errata_nonconvex.py::test_C1_messages_and_later_gradients_are_not_independent
   chapter: collaborative/non-convex
 - id: C2
   paper: reisizadeh
@@ -1022,7 +1022,7 @@
     Ten nodes learn a random target each by heart (500 weights, one sample): at the start the left-hand side is below 0.3
     times the lemma's $\gamma_1^2$, half-way, on average over 20 data sets, it is 2.26 times, and more than 1.9 times with
     three standard errors to spare.
-  test: tests/test_errata_reisizadeh_nonconvex.py::test_C2_lemma_1_does_not_hold_at_models_that_know_the_data
+  test: tests/papers/reisizadeh/test_errata_nonconvex.py::test_C2_lemma_1_does_not_hold_at_models_that_know_the_data
   chapter: collaborative/non-convex
 - id: C3
   paper: reisizadeh
@@ -1037,7 +1037,7 @@
     $\norm{W-W_D}$ $\le1-\min_iw_{ii}\le1$, so the bound on $T_3$ may be four times smaller.
   evidence: >-
     A ring of 5 nodes with weights $\frac12$ has norm 1 exactly; the weights of the authors' network have 0.7.
-  test: tests/test_errata_reisizadeh_nonconvex.py::test_C3_the_norm_of_the_weights_of_neighbours_is_at_most_1
+  test: tests/papers/reisizadeh/test_errata_nonconvex.py::test_C3_the_norm_of_the_weights_of_neighbours_is_at_most_1
   chapter: collaborative/non-convex
 - id: C4
   paper: reisizadeh
@@ -1054,7 +1054,7 @@
   evidence: >-
     With $V\sim U[10,90]$ and $T_d=\frac1{50}$ half of all batches are empty. With 10 of 50 nodes always too slow for $T_d$
     the others' data are fitted: the models go to 29.5, where the minimiser is 24.5.
-  test: tests/test_errata_reisizadeh_clock.py::test_C4_a_batch_may_be_empty
+  test: tests/papers/reisizadeh/test_errata_clock.py::test_C4_a_batch_may_be_empty
   chapter: collaborative/stragglers-and-deadlines
 - id: C5
   paper: reisizadeh
@@ -1070,7 +1070,7 @@
   evidence: >-
     Four nodes that all have their minimum at 0, $T=1000$, $\delta=0.45$: with $x_0=0$ the bound is 0, and started at 4 the
     error is 0.2947. With $e_0$ counted from the start the sharp form of Theorem 1 is attained.
-  test: tests/test_errata_reisizadeh_convex.py::test_C5_any_start_will_do_once_it_is_counted
+  test: tests/papers/reisizadeh/test_errata_convex.py::test_C5_any_start_will_do_once_it_is_counted
   chapter: collaborative/quantimed-dsgd
 - id: C6
   paper: reisizadeh
@@ -1087,7 +1087,7 @@
     On a graph as in the experiments the limit is 1.949, and $\varepsilon=1.5$ leaves 0.539 of a disagreement a step where
     $\varepsilon=1$ leaves 0.629. On a ring of 10 with weights $\frac13$ the limit is 1.5: 0.27 of the disagreement stays for
     ever, and at $\varepsilon=1.6$ it is 6117 times as large after 40 steps.
-  test: tests/test_errata_reisizadeh_algorithms.py::test_C6_epsilon_above_1
+  test: tests/papers/reisizadeh/test_errata_algorithms.py::test_C6_epsilon_above_1
   chapter: collaborative/non-convex
 - id: C7
   paper: reisizadeh
@@ -1104,7 +1104,7 @@
   evidence: >-
     Ten nodes on a ring, $\delta=0.45$: the run for $T=10{,}000$, looked at after 100 and 1,000 steps, has 2.9 and 3.4 times
     the error of the runs for these $T$.
-  test: tests/test_errata_reisizadeh_algorithms.py::test_C7_constants_that_depend_on_the_horizon
+  test: tests/papers/reisizadeh/test_errata_algorithms.py::test_C7_constants_that_depend_on_the_horizon
   chapter: collaborative/quantimed-dsgd
 - id: C8
   paper: reisizadeh
@@ -1120,7 +1120,7 @@
   evidence: >-
     For $V\sim U[10,90]$ and $T_d=0.4$ it is 0.0723, not 0.0687. For speeds just above 10 and $T_d=0.1999$ it is 1.999 times
     as much.
-  test: tests/test_errata_reisizadeh_clock.py::test_C8_whole_batches_need_the_two_of_lemma_1
+  test: tests/papers/reisizadeh/test_errata_clock.py::test_C8_whole_batches_need_the_two_of_lemma_1
   chapter: collaborative/stragglers-and-deadlines
 - id: C12
   paper: reisizadeh
@@ -1136,7 +1136,7 @@
   evidence: >-
     16 coordinates, $s=2$: $\norm{Q(x)-x}^2=\norm x^2$ surely, 1 at length 1 and $10^6$ at length 1000. A grid of spacing
     $\frac14$ has 0.25 at both.
-  test: tests/test_errata_reisizadeh_problems.py::test_C12_noise_in_proportion_to_the_model_is_not_bounded
+  test: tests/papers/reisizadeh/test_errata_problems.py::test_C12_noise_in_proportion_to_the_model_is_not_bounded
   chapter: collaborative/quantimed-dsgd
 - id: C13
   paper: reisizadeh
@@ -1153,7 +1153,7 @@
   evidence: >-
     Three digits on $[-1,1]$ are 11 bits and say 1 for $x=2$. Two nodes that both have their minimum at 2, $\alpha=0.1$,
     $w_{ii}=\frac12$: the models end at $\frac76$.
-  test: tests/test_errata_reisizadeh_problems.py::test_C13_messages_of_fixed_length_need_bounded_models
+  test: tests/papers/reisizadeh/test_errata_problems.py::test_C13_messages_of_fixed_length_need_bounded_models
   chapter: collaborative/quantimed-dsgd
 - id: C14
   paper: reisizadeh
@@ -1171,7 +1171,7 @@
     50 nodes, $V\sim U[10,90]$, batches of 50, $T_d=1$: a step of Q-DSGD takes 2.75 (left) and 3.17 (right) times as long,
     2.47 and 2.96 if its larger $\varepsilon$ counts in full. Counted in step sizes, DSGD is the worse baseline up to
     $T=1{,}100$, where the authors' code ends, and 2.31 and 1.7 are its speedups at $T=1{,}810$ and $2{,}715$.
-  test: tests/test_errata_reisizadeh_figure5.py::test_C14_a_speedup_belongs_to_a_horizon
+  test: tests/papers/reisizadeh/test_errata_figure5.py::test_C14_a_speedup_belongs_to_a_horizon
   chapter: collaborative/speedup-in-seconds
 - id: C16
   paper: reisizadeh
@@ -1187,7 +1187,7 @@
   evidence: >-
     Two nodes with $W=\frac12\mathbf 1\mathbf 1^\top$, $f_i=(x\mp1)^2/2$ and $\alpha=1$: the sequence alternates between 0 and
     $2x^*_\alpha$, and its distance stays $\sqrt{0.5}$ for 100 steps.
-  test: tests/test_errata_reisizadeh_convex.py::test_C16_a_step_of_exactly_2_over_K_does_not_converge
+  test: tests/papers/reisizadeh/test_errata_convex.py::test_C16_a_step_of_exactly_2_over_K_does_not_converge
   chapter: collaborative/quantimed-dsgd
 - id: C17
   paper: reisizadeh
@@ -1205,7 +1205,7 @@
   evidence: >-
     With fresh samples the mean is off by $\gamma/\sqrt m$. At $VT_d=1.999$ and $m=100$ they have $1.01\,\gamma^2$ where (vi)
     says $1.0005\,\gamma^2$.
-  test: tests/test_errata_reisizadeh_convex.py::test_C17_which_draws_lemma_1_is_about
+  test: tests/papers/reisizadeh/test_errata_convex.py::test_C17_which_draws_lemma_1_is_about
   chapter: collaborative/quantimed-dsgd
 - id: C18
   paper: reisizadeh
@@ -1222,7 +1222,7 @@
   evidence: >-
     With $a=1$ the exponential is a tenth of $T^{-\delta}$ from $T=5$ on at $\delta=0.2$, and from $T=3\cdot10^{11}$ on at
     $\delta=0.45$. At $1-2\delta=\frac{\log\log T}{2\log T}$ it exceeds $T^{-\delta}$ by more than $e^{100}$ at $T=10^{300}$.
-  test: tests/test_errata_reisizadeh_convex.py::test_C18_when_the_exponential_is_negligible
+  test: tests/papers/reisizadeh/test_errata_convex.py::test_C18_when_the_exponential_is_negligible
   chapter: collaborative/quantimed-dsgd
 - id: C19
   paper: reisizadeh
@@ -1240,7 +1240,7 @@
   evidence: >-
     A common gradient leaves no trace after $J-W_\varepsilon^k$. At $K=1$ and $\beta=\frac12$ the theorem then holds from
     $T=4{,}096$ on. Our reconstruction, with $\sqrt{48}$ for 2, needs 7,077,888, which is 1,728 times as many.
-  test: tests/test_errata_reisizadeh_nonconvex.py::test_C19_the_gradient_at_the_average_does_not_enter_the_consensus_error
+  test: tests/papers/reisizadeh/test_errata_nonconvex.py::test_C19_the_gradient_at_the_average_does_not_enter_the_consensus_error
   chapter: collaborative/non-convex
 - id: C20
   paper: reisizadeh
@@ -1256,7 +1256,7 @@
   evidence: >-
     One hidden unit, input weight $w$, output weight $v$, output bias $-\frac v2$: at $w=0$ the second derivative in $w$ is
     $\frac{v^2}{64}$ times the mean of $x^2$. On the inputs 1, −2, 0.5 and 0.8 that is 0.023, 2.3 and 230 for $v=1,10,100$.
-  test: tests/test_errata_reisizadeh_nonconvex.py::test_C20_theorem_2_says_nothing_of_the_papers_own_runs
+  test: tests/papers/reisizadeh/test_errata_nonconvex.py::test_C20_theorem_2_says_nothing_of_the_papers_own_runs
   chapter: collaborative/non-convex
 - id: C21
   paper: reisizadeh
@@ -1272,7 +1272,7 @@
   evidence: >-
     With eigenvalues $\frac12$ and $-\frac12$ and $\varepsilon=1.9$ the expression is 0.05, and the nodes run apart by a
     factor of 1.85 a step.
-  test: tests/test_errata_reisizadeh_nonconvex.py::test_C21_above_1_epsilon_needs_another_contraction
+  test: tests/papers/reisizadeh/test_errata_nonconvex.py::test_C21_above_1_epsilon_needs_another_contraction
   chapter: collaborative/non-convex
 
 # Quantized Adaptive Subgradient Algorithms and Their Applications
@@ -1291,7 +1291,7 @@
   evidence: >-
     Gradients of size 1, $d=10$, $D_\infty=1$, $\eta=\frac12$: the printed bound is 20 at $T=100$ and at $T=10{,}000$; with
     the other $G_\infty$ it is 2 and 0.2.
-  test: tests/test_errata_xu_regret.py::test_D1_the_printed_G_grows_with_T
+  test: tests/papers/xu/test_errata_regret.py::test_D1_the_printed_G_grows_with_T
   chapter: adaptive/regret
 - id: D2
   paper: xu
@@ -1307,7 +1307,7 @@
   evidence: >-
     $f=(x-10)^2/200$, $\delta=1{,}000$, exact gradients, one step: the regret is 0.49998 and the printed bound 0.355. With
     $D_\infty^2$ it is 2.65.
-  test: tests/test_errata_xu_regret.py::test_D2_D_infinity_enters_squared
+  test: tests/papers/xu/test_errata_regret.py::test_D2_D_infinity_enters_squared
   chapter: adaptive/regret
 - id: D3
   paper: xu
@@ -1323,7 +1323,7 @@
   evidence: >-
     The $f$ of D2 with $\delta=100{,}000$ and 100 steps: $x$ hardly moves, the regret is 0.5, and without this term the
     theorem says 0.265, even with $D_\infty^2$.
-  test: tests/test_errata_xu_regret.py::test_D3_what_delta_costs_is_missing
+  test: tests/papers/xu/test_errata_regret.py::test_D3_what_delta_costs_is_missing
   chapter: adaptive/regret
 - id: D4
   paper: xu
@@ -1342,7 +1342,7 @@
     3.1 is 0.26. It fails at $\eta=\frac2{1+2L}$, too: $f=3x$ on $[-1.5,0]$, $q\in\{0,100\}$, $P(q=100)=0.03$, $\delta=1$,
     $\eta=2$, one step from 0, regret 4.365 against 3.735. This example rests on the interval; without a constraint we know
     none at that step size.
-  test: tests/test_errata_xu_regret.py::test_D4_half_of_the_bregman_divergence_is_lost
+  test: tests/papers/xu/test_errata_regret.py::test_D4_half_of_the_bregman_divergence_is_lost
   chapter: adaptive/regret
 - id: D5
   paper: xu
@@ -1358,7 +1358,7 @@
     $\delta$ take $\eta\le\frac1{1+L/\delta}$.
   evidence: >-
     $f=x^2/2$ from 0.001, $\delta=0.001$, $\eta=\frac12$, one step: $f(x_2)=0.031$, and the bound is 0.0005.
-  test: tests/test_errata_xu_regret.py::test_D5_one_strongly_convex_means_delta_at_least_1
+  test: tests/papers/xu/test_errata_regret.py::test_D5_one_strongly_convex_means_delta_at_least_1
   chapter: adaptive/regret
 - id: D6
   paper: xu
@@ -1375,7 +1375,7 @@
   evidence: >-
     $q\in\{0,1\}$, $P(q=1)=0.1$, $f'=0.1$, $\delta=0.001$: the left-hand side is 9.0809, the right-hand side 0.0999. In
     $1/H_{t-1}$ they are 90 and 100.
-  test: tests/test_errata_xu_regret.py::test_D6_the_variance_step_is_false
+  test: tests/papers/xu/test_errata_regret.py::test_D6_the_variance_step_is_false
   chapter: adaptive/regret
 - id: D7
   paper: xu
@@ -1390,7 +1390,7 @@
     $\E[q_t]=f'_t(x_t)$, and Proposition 3.2 for $f_t(x_t)$.
   evidence: >-
     $f=50x^2$ and $q=\pm1$ at $x_1=0$: the regret at $x_1$ is 0, at $x_2$ it is 12.5, and the right-hand side is 0.5.
-  test: tests/test_errata_xu_regret.py::test_D7_proposition_3_2_is_about_x_t
+  test: tests/papers/xu/test_errata_regret.py::test_D7_proposition_3_2_is_about_x_t
   chapter: adaptive/regret
 - id: D8
   paper: xu
@@ -1406,7 +1406,7 @@
   evidence: >-
     $\phi=|x|$, $x_t=1$, $x_{t+1}=-\frac12$, $x^*=2$: with $\phi'(x_t)$ the right-hand side would be 3, and the left is 2;
     with $\phi'(x_{t+1})$ it is −2.
-  test: tests/test_errata_xu_regret.py::test_D8_convexity_of_phi_at_x_t_is_not_what_is_used
+  test: tests/papers/xu/test_errata_regret.py::test_D8_convexity_of_phi_at_x_t_is_not_what_is_used
   chapter: adaptive/regret
 - id: D9
   paper: xu
@@ -1422,7 +1422,7 @@
   evidence: >-
     $q\in\{0,1\}$, $P(q=1)=0.1$, $T=2$: $\E\norm{q_{1:2}}=0.194$ and $\norm{f'_{1:2}}=0.141$. At $\delta=1$ and $D_\infty=1$
     the sum is 0.597, and with $f'$ its bound is 0.571.
-  test: tests/test_errata_xu_regret.py::test_D9_the_metric_is_made_of_quantized_gradients
+  test: tests/papers/xu/test_errata_regret.py::test_D9_the_metric_is_made_of_quantized_gradients
   chapter: adaptive/regret
 - id: D10
   paper: xu
@@ -1437,7 +1437,7 @@
     The paper's $\psi$ is $\frac12x^\top Hx$, to which (17) belongs. It has $\frac\eta{2H}$, and half of that $\psi_T(x^*)$.
   evidence: >-
     The supremum by search at $g=3$, $t\lambda=1$, $H=1$, $\eta=\frac12$ is 1; the printed formula gives 0.5.
-  test: tests/test_errata_xu_regret.py::test_D10_the_conjugate_has_eta_over_2H
+  test: tests/papers/xu/test_errata_regret.py::test_D10_the_conjugate_has_eta_over_2H
   chapter: adaptive/regret
 - id: D11
   paper: xu
@@ -1454,7 +1454,7 @@
     $f=|x|$, $q=f'\pm3$, $\eta=0.1$, $T=12$, all 4,096 paths: the regret is 0.403 at $x_t$ and 0.435 at $x_{t+1}$. Proposition
     3.2 as printed says 0.031, as corrected 0.626. Per step the regret is 0.0336, and Theorem 4.4 as printed, with its large
     $G_\infty$, says 0.02.
-  test: tests/test_errata_xu_regret.py::test_D11_eta_is_counted_twice
+  test: tests/papers/xu/test_errata_regret.py::test_D11_eta_is_counted_twice
   chapter: adaptive/regret
 - id: D12
   paper: xu
@@ -1469,7 +1469,7 @@
     $\delta\ge\max_t\norm{q_t}_\infty$
   evidence: >-
     $q=0.1$ and $\delta=0.01$: the sum of Lemma 4.2 is 0.5 and its bound 0.1; with $\delta=0.1$ it is 0.05.
-  test: tests/test_errata_xu_regret.py::test_D12_delta_is_compared_with_gradients_not_with_their_squares
+  test: tests/papers/xu/test_errata_regret.py::test_D12_delta_is_compared_with_gradients_not_with_their_squares
   chapter: adaptive/regret
 - id: D13
   paper: xu
@@ -1484,7 +1484,7 @@
     In the norm of $1/H_{t-1}$ it is true for every $\eta$.
   evidence: >-
     A thousand ones, $\delta=1$, $\eta=3$: the sum is 42.68 and its bound 31.62; without $\eta$ it is 28.45.
-  test: tests/test_errata_xu_regret.py::test_D13_lemma_4_2_is_about_the_inverse_of_H
+  test: tests/papers/xu/test_errata_regret.py::test_D13_lemma_4_2_is_about_the_inverse_of_H
   chapter: adaptive/regret
 - id: D14
   paper: xu
@@ -1500,7 +1500,7 @@
   evidence: >-
     $z_1=1$, $q_2=1$, $H=\eta=1$, $\lambda=0$: $\psi^*(-z_2)=2$, and the smoothness of $\psi^*$ gives 2 from $-z_1$; with the
     printed sign it would give 0.
-  test: tests/test_errata_xu_regret.py::test_D14_z_T_grows_by_q_T
+  test: tests/papers/xu/test_errata_regret.py::test_D14_z_T_grows_by_q_T
   chapter: adaptive/regret
 - id: D15
   paper: xu
@@ -1518,7 +1518,7 @@
     Two workers, $\lambda=0.1$, TernGrad twice: the mean gradient is $(0.11,0.025,0.085)$ and $\E[q_t]=(0.15,0.025,0.06)$. The
     vector $(4,1)$ is sent as $(4,0)$, always. QRDA by thresholds twice stays 0.008 to 0.02 above the minimum of a small
     problem where 32 bits come within 0.001.
-  test: tests/test_errata_xu_protocol.py::test_D15_messages_are_biased
+  test: tests/papers/xu/test_errata_protocol.py::test_D15_messages_are_biased
   chapter: adaptive/qcmd-and-qrda
 - id: D16
   paper: xu
@@ -1534,7 +1534,7 @@
   evidence: >-
     $f_t=\pm x$ by a fair coin, $\eta=\delta=1$: the standard deviation of $x_{T+1}$ is 1.65, 2.65 and 3.4 at
     $T=10^2,10^4,10^6$, and its square grows like $\ln T$.
-  test: tests/test_errata_xu_regret.py::test_D16_nothing_bounds_D_infinity_beforehand
+  test: tests/papers/xu/test_errata_regret.py::test_D16_nothing_bounds_D_infinity_beforehand
   chapter: adaptive/regret
 - id: D17
   paper: xu
@@ -1549,7 +1549,7 @@
     news20.binary has 19,996 rows; two are in neither part.
   evidence: >-
     $15{,}994+4{,}000=19{,}994$. For rcv1 the two parts add up to the collection's 697,641.
-  test: tests/test_errata_xu_text.py::test_D17_two_rows_of_news20_are_missing
+  test: tests/papers/xu/test_errata_text.py::test_D17_two_rows_of_news20_are_missing
   chapter: adaptive/text-classification
 - id: D18
   paper: xu
@@ -1565,7 +1565,7 @@
   evidence: >-
     Logistic regression on diabetes: at the best model $f'=0$, and yet the gradient of a batch of 20 is 0.43 times as long as
     at $x=0$, on average. Its mean over 400 batches is $f'$ at both points, within 4.5 standard errors.
-  test: tests/test_errata_xu_proximal.py::test_D18_stochastic_gradients_are_not_the_gradient
+  test: tests/papers/xu/test_errata_proximal.py::test_D18_stochastic_gradients_are_not_the_gradient
   chapter: adaptive/sparse-models
 - id: D21
   paper: xu
@@ -1580,7 +1580,7 @@
     Add 0 to the candidates. Only what is above a threshold is kept, so with the components alone the smallest never is.
   evidence: >-
     $v=(2,1,1,1)$: the best component leaves an error of 3, the threshold 0 one of 0.75. $v=(1,1,1,1)$: 4 against 0.
-  test: tests/test_errata_xu_ternary.py::test_D21_zero_has_to_be_among_the_thresholds
+  test: tests/papers/xu/test_errata_ternary.py::test_D21_zero_has_to_be_among_the_thresholds
   chapter: adaptive/ternary-and-threshold
 - id: D22
   paper: xu
@@ -1598,7 +1598,7 @@
   evidence: >-
     21.7 % more error on a generalised normal density of shape $\frac12$. With $d=900$, one large entry, 399 just above the
     rule's threshold and 500 zeros the rule leaves $1-\frac{81}{16d}$ of $\norm v^2$, the best threshold less than 0.002.
-  test: tests/test_errata_xu_ternary.py::test_D22_the_gaussian_rule_is_not_the_optimum
+  test: tests/papers/xu/test_errata_ternary.py::test_D22_the_gaussian_rule_is_not_the_optimum
   chapter: adaptive/ternary-and-threshold
 - id: D23
   paper: xu
@@ -1615,7 +1615,7 @@
   evidence: >-
     Five hidden units from 0: at first there is no gradient for their weights at all, and after 30 steps the units differ by
     less than $10^{-12}$. Around random weights they differ.
-  test: tests/test_errata_xu_algorithms.py::test_D23_from_zero_all_hidden_units_are_one
+  test: tests/papers/xu/test_errata_algorithms.py::test_D23_from_zero_all_hidden_units_are_one
   chapter: adaptive/qcmd-and-qrda
 - id: D24
   paper: xu
@@ -1631,7 +1631,7 @@
   evidence: >-
     Linear losses, one worker, 32 bits, 400 steps: RDA adagrad ends with 4 coordinates, with the mask of Algorithm 1 with 2,
     where one of size 0.36 is missing; with error feedback, which delivers later what was left out, with all 4.
-  test: tests/test_errata_xu_algorithms.py::test_D24_gradients_at_zeros_are_not_unnecessary
+  test: tests/papers/xu/test_errata_algorithms.py::test_D24_gradients_at_zeros_are_not_unnecessary
   chapter: adaptive/qcmd-and-qrda
 - id: D25
   paper: xu
@@ -1649,7 +1649,7 @@
     A word with gradient $2\lambda$ from step 21 on: its weight leaves 0 at step 41 without a mask, at 81 by the text, never
     by the box. Made-up text, $\lambda=0.004$: 478 words are ever sent by the box, none of them new after step 4; 530 by the
     text, the last in step 10.
-  test: tests/test_errata_xu_protocol.py::test_D25_two_readings_of_the_indicator
+  test: tests/papers/xu/test_errata_protocol.py::test_D25_two_readings_of_the_indicator
   chapter: adaptive/qcmd-and-qrda
 - id: D26
   paper: xu
@@ -1666,7 +1666,7 @@
   evidence: >-
     Made-up text, two workers, batch 20, $\lambda=0.004$: the server's answers to QCMD have 410 words on average, and 70
     weights are not 0.
-  test: tests/test_errata_xu_protocol.py::test_D26_k_is_not_the_number_of_nonzero_parameters
+  test: tests/papers/xu/test_errata_protocol.py::test_D26_k_is_not_the_number_of_nonzero_parameters
   chapter: adaptive/qcmd-and-qrda
 - id: D27
   paper: xu
@@ -1682,7 +1682,7 @@
   evidence: >-
     $f_t=(x\mp1)^2/2$ by a fair coin, one step from $x^*=0$: the average regret at $x_2$ is −0.219, and $f(\bar x)-f(x^*)$ is
     0.031.
-  test: tests/test_errata_xu_regret.py::test_D27_f_t_at_x_next_says_nothing_of_f
+  test: tests/papers/xu/test_errata_regret.py::test_D27_f_t_at_x_next_says_nothing_of_f
   chapter: adaptive/regret
 - id: D28
   paper: xu
@@ -1698,7 +1698,7 @@
     $\E\norm{q_t-f'}^2$ in $1/H_{t-1}$, with $f'$ the gradient of all data.
   evidence: >-
     $q=f'=1$, $\delta=1$, nothing quantized: $q-f'$ is 0 and the term 0.5.
-  test: tests/test_errata_xu_regret.py::test_D28_the_propositions_charge_the_gradient_not_the_quantizer
+  test: tests/papers/xu/test_errata_regret.py::test_D28_the_propositions_charge_the_gradient_not_the_quantizer
   chapter: adaptive/regret
 - id: D29
   paper: xu
@@ -1713,7 +1713,7 @@
     $\delta\ge\max_t\norm{q_t}_\infty$ almost surely.
   evidence: >-
     $q=1,1,1,1,-100$, $\eta=1$, $\delta=10^{-9}$, $x^*=0$: the regret is 195.9, and the corrected bound 100.0.
-  test: tests/test_errata_xu_regret.py::test_D29_theorem_4_4_needs_a_large_delta
+  test: tests/papers/xu/test_errata_regret.py::test_D29_theorem_4_4_needs_a_large_delta
   chapter: adaptive/regret
 - id: D30
   paper: xu
@@ -1728,7 +1728,7 @@
     $x_1=0$ is used twice: in (27) at $t=0$, and for $\sum\phi(x_t)\le\sum\phi(x_{t+1})$.
   evidence: >-
     $f=x^2/2$ from $x_1=10$, $T=1$, $\eta=1$: the regret is 50 and the bound 10.
-  test: tests/test_errata_xu_regret.py::test_D30_theorem_4_4_needs_x_1_to_be_0
+  test: tests/papers/xu/test_errata_regret.py::test_D30_theorem_4_4_needs_x_1_to_be_0
   chapter: adaptive/regret
 - id: D31
   paper: xu
@@ -1747,7 +1747,7 @@
     On the embedded texts $\max|f'(0)|$ is more than 10 times below 0.1 and 50 times below 0.5, and $x=0$ after 40 steps of
     the 32-bit, the ternary and the threshold method at both. With $0.5/T$ the 32-bit model is 98.5 to 99.9 % sparse after
     $T=700$ steps, and more than 85 % accurate.
-  test: tests/test_errata_xu_text.py::test_D31_the_penalties_for_qrda_silence_it
+  test: tests/papers/xu/test_errata_text.py::test_D31_the_penalties_for_qrda_silence_it
   chapter: adaptive/text-classification
 - id: D32
   paper: xu
@@ -1766,7 +1766,7 @@
   evidence: >-
     Both invert to 0.1304. The final densities of Table 3, 0.1814 and 0.1235, would give 95.74 % and 48.05 %; no row of the
     block has a final density within 0.001 of 0.1304.
-  test: tests/test_errata_xu_text.py::test_D32_the_quoted_savings_are_one_formula_at_one_density
+  test: tests/papers/xu/test_errata_text.py::test_D32_the_quoted_savings_are_one_formula_at_one_density
   chapter: adaptive/text-classification
 - id: D33
   paper: xu
@@ -1784,7 +1784,7 @@
     The rule keeps more than 95 % of the nonzeros in each of 20 batches. Along 350 steps of CMD with dense messages up the
     ternary error is more than 9 times that of the exact threshold, and less than 6 times that of the rule. Table 3 has 3.6
     for CMD and 7.5 for RDA on rcv1.
-  test: tests/test_errata_xu_text.py::test_D33_the_rule_of_thumb_does_not_select_on_text
+  test: tests/papers/xu/test_errata_text.py::test_D33_the_rule_of_thumb_does_not_select_on_text
   chapter: adaptive/text-classification
 - id: D34
   paper: xu
@@ -1801,7 +1801,7 @@
   evidence: >-
     Weights and biases of a layer divided by 4: the same loss, the same letters of every message, the same relative error, and
     16 times the error.
-  test: tests/test_errata_xu_images.py::test_D34_the_error_of_table_3_depends_on_the_size_of_the_weights
+  test: tests/papers/xu/test_errata_images.py::test_D34_the_error_of_table_3_depends_on_the_size_of_the_weights
   chapter: adaptive/convolutional-networks
 - id: D35
   paper: xu
@@ -1818,7 +1818,7 @@
   evidence: >-
     LeNet, one pass over 4,000 digits: 12.9 % of the weights are left with Table 2's numbers, 2.8 % with ten times $\lambda$,
     4.6 % with ten times $\eta$, and 32 % with a tenth of $\eta$.
-  test: tests/test_errata_xu_images.py::test_D35_eta_moves_the_sparsity_of_qrda_as_lambda_does
+  test: tests/papers/xu/test_errata_images.py::test_D35_eta_moves_the_sparsity_of_qrda_as_lambda_does
   chapter: adaptive/convolutional-networks
 - id: D36
   paper: xu
@@ -1835,7 +1835,7 @@
   evidence: >-
     First full layer of a network of AlexNet's type, 0 to 30 steps: the kurtosis is above 8 in every histogram, the best
     threshold above $1.1$ times the mean of $|v|$, and 0.75 times that mean has 10 to 20 % more error on average.
-  test: tests/test_errata_xu_images.py::test_D36_gradients_of_a_full_layer_are_not_near_gaussian
+  test: tests/papers/xu/test_errata_images.py::test_D36_gradients_of_a_full_layer_are_not_near_gaussian
   chapter: adaptive/convolutional-networks
 - id: D37
   paper: xu
@@ -1851,7 +1851,7 @@
   evidence: >-
     A mask of 1,000 out of 47,236 coordinates takes 6,983 bits by its rank, and $k$ itself 16. The message has 8,616 bits,
     where $32+d+2k$ is 49,268.
-  test: tests/test_errata_xu_ternary.py::test_D37_a_mask_needs_no_bitmap
+  test: tests/papers/xu/test_errata_ternary.py::test_D37_a_mask_needs_no_bitmap
   chapter: adaptive/ternary-and-threshold
 - id: D38
   paper: xu
@@ -1868,7 +1868,7 @@
   evidence: >-
     Text with the statistics of rcv1: a batch of 20 has no gradient for 97.5 % of all words; with $\delta=0$ these coordinates
     would be $\frac00$ after the first step.
-  test: tests/test_errata_xu_proximal.py::test_D38_delta_must_be_positive
+  test: tests/papers/xu/test_errata_proximal.py::test_D38_delta_must_be_positive
   chapter: adaptive/sparse-models
 - id: D39
   paper: xu
@@ -1887,5 +1887,5 @@
   evidence: >-
     Made-up text of 4,000 words, $\lambda=0.0003$, 200 steps, $\eta$ from 0.1 to 10: RDA adagrad keeps 445 and 29 words, CMD
     adagrad 2,457 and 617 (means of 3 runs); the minimiser has 23.
-  test: tests/test_errata_xu_proximal.py::test_D39_the_step_size_acts_on_both_methods
+  test: tests/papers/xu/test_errata_proximal.py::test_D39_the_step_size_acts_on_both_methods
   chapter: adaptive/sparse-models

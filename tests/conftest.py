@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from .workers import Sharing, longest_first
+from .support.workers import Sharing, longest_first
 
 ROOT = Path(__file__).resolve().parents[1]
 if str(ROOT) not in sys.path:

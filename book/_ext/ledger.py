@@ -1,6 +1,6 @@
 """The directives ``claims`` and ``errata``: pages rendered from book/claims.yml and book/errata.yml.
 
-A paper's statement and a paper's slip are data. The same files drive tests/test_claims.py, so a page
+A paper's statement and a paper's slip are data. The same files drive tests/papers/test_claims.py, so a page
 can never promise what no test holds. Wherever a page names an erratum, as in "Errata B3", the name leads to its entry.
 """
 

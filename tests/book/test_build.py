@@ -18,8 +18,7 @@ import running
 from dqlab import quantizers
 from dqlab._provenance import sources
 from dqlab.explore import _pages, explore
-
-from ..conftest import ROOT
+from tests.conftest import ROOT
 
 
 @pytest.fixture
@@ -228,7 +227,7 @@ def test_claims_become_rows():
         "title": "x* is reached | always",
         "chapter": "differential/quantizers",
         "function": "dqlab.algorithms.dq_gd",
-        "test": "tests/test_claims_lin.py::test_theorem_III_1",
+        "test": "tests/papers/lin/test_claims_gradient_descent.py::test_theorem_III_1",
         "verdict": "tight",
     }
     assert ledger.section_of(claim) == "Section III"

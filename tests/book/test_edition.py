@@ -6,8 +6,8 @@ import re
 import nbformat
 import pytest
 
-from ..conftest import ROOT
-from .test_notebooks import CHAPTERS
+from tests.conftest import ROOT
+from tests.support.book import CHAPTERS
 
 HTML = ROOT / "_build" / "html"
 NAMES = [path.relative_to(ROOT).with_suffix("").as_posix() for path in CHAPTERS]

@@ -1,6 +1,5 @@
 """What meets those who arrive: the folder for a host, buttons, files to take along, the cheat sheet, notation, and the reference."""
 
-import importlib.util
 import json
 import re
 import zipfile
@@ -18,19 +17,11 @@ import yaml
 from docutils import nodes
 
 from dqlab import algorithms, quantizers
-
-from ..conftest import ROOT
+from tests.conftest import ROOT
+from tests.support.book import script
 
 PAGE = '<!DOCTYPE html><html><head><title>{title} &#8212; dqlab</title></head><body><article class="bd-article">{body}</article></body></html>'
 REPOSITORY = "https://github.com/you/dqlab"
-
-
-def script(name):
-    """A file of the folder `book` as a module."""
-    spec = importlib.util.spec_from_file_location(f"book_{name}", ROOT / "book" / f"{name}.py")
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module
 
 
 @pytest.fixture

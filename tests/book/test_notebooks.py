@@ -5,18 +5,11 @@ import re
 
 import nbformat
 import pytest
-import yaml
 
 from dqlab import algorithms
+from tests.conftest import ROOT
+from tests.support.book import CHAPTERS, PAGES
 
-from ..conftest import ROOT
-
-TOC = yaml.safe_load((ROOT / "_toc.yml").read_text(encoding="utf8"))
-PAGES = [TOC["root"], *(chapter["file"] for part in TOC["parts"] for chapter in part["chapters"])]
-NOTEBOOKS = [ROOT / f"{page}.ipynb" for page in PAGES if (ROOT / f"{page}.ipynb").is_file()]
-CHAPTERS = [
-    path for path in NOTEBOOKS if "coursework" not in path.parts
-]  # tests/coursework/ has the policy of assignments
 every_chapter = pytest.mark.parametrize("path", CHAPTERS, ids=lambda path: path.stem)
 
 ANATOMY = [

@@ -8,8 +8,8 @@ import pytest
 import rescue
 import yaml
 
-from ..conftest import ROOT
-from .test_front_door import script
+from tests.conftest import ROOT
+from tests.support.book import script
 
 workspace = script("workspace")
 BUILT = "_build/html/_sources/book"

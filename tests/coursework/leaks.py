@@ -15,8 +15,7 @@ import nbformat
 from sphinx.search.en import SearchEnglish
 
 from dqlab.grading import masters
-
-from ..conftest import ROOT
+from tests.conftest import ROOT
 
 LEAST = 24  # letters and digits that make a line distinctive
 BINARY = {".woff", ".woff2", ".ttf", ".png", ".ico", ".mo", ".po", ".inv"}

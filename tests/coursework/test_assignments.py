@@ -17,9 +17,8 @@ import pytest
 import dqlab as dq
 from dqlab.coursework import checks
 from dqlab.grading import assignments, lint, masters
-
-from ..conftest import ROOT
-from .tiny import tiny
+from tests.conftest import ROOT
+from tests.support.tiny import tiny
 
 MASTERS = sorted((ROOT / "book" / "coursework" / "masters").glob("*.ipynb"))
 every_master = pytest.mark.parametrize("path", MASTERS, ids=lambda path: path.stem)

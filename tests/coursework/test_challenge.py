@@ -23,8 +23,9 @@ from dqlab.coursework.challenge import (
     sources,
 )
 from dqlab.coursework.challenge.rules import Rejected
+from tests.conftest import ROOT
+from tests.support.challenge import _short
 
-from ..conftest import ROOT
 from . import contestants
 
 START = processes.fork if hasattr(os, "fork") else processes.spawn  # a fork is quicker
@@ -37,11 +38,6 @@ def few_runs(monkeypatch):
     monkeypatch.setattr(scoring, "tasks", _short)
     yield
     scoring.reference.cache_clear()
-
-
-def _short(seed):
-    dense, *_, tiny, _ = problems.tasks(seed)
-    return [dense._replace(repeats=1), tiny._replace(repeats=1)]
 
 
 @pytest.fixture(autouse=True)

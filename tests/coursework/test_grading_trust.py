@@ -16,8 +16,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
 from dqlab.grading import autograder, grade, launch, sandbox
 from tests.conftest import ROOT
-
-from .tiny import CELLS, TINY
+from tests.support.tiny import CELLS, TINY
 
 pytestmark = pytest.mark.slow
 SETUP = 'import numpy as np\nfrom dqlab import coursework\nme = coursework.student("{}", term="2026")'

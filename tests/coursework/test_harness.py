@@ -3,8 +3,9 @@
 import nbformat
 import pytest
 
+from tests.support.tiny import tiny
+
 from .harness import Assignment, Submission, Warm, lost
-from .tiny import tiny
 
 SUBMISSIONS = {
     "doubles": ("def square(x):\n    return 2 * x", {"q1": 2}),

@@ -7,8 +7,7 @@ import pytest
 
 from dqlab.coursework.challenge import baselines, processes, scoring, sources
 from dqlab.grading import contestants, leaderboard, sandbox
-
-from .test_challenge import _short
+from tests.support.challenge import _short
 
 HONEST = """
 import numpy as np

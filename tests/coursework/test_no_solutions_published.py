@@ -9,10 +9,10 @@ import nbformat
 import pytest
 
 from dqlab.grading import assignments, masters
+from tests.conftest import ROOT
+from tests.support.tiny import tiny
 
-from ..conftest import ROOT
 from . import leaks
-from .tiny import tiny
 
 HTML = ROOT / "_build" / "html"
 

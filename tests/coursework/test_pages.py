@@ -8,8 +8,7 @@ import pytest
 import yaml
 
 from dqlab.grading import masters
-
-from ..conftest import ROOT
+from tests.conftest import ROOT
 
 COURSEWORK = ROOT / "book" / "coursework"
 NOTEBOOKS = sorted(COURSEWORK.glob("*.ipynb"))

@@ -1,0 +1,260 @@
+"""The bits of a run are the summed lengths of its packed messages, and never exceed its budget.
+
+The runs are plain Python, where NumPy checks every index and an observer can pack what is sent. `make kernels` runs the
+compiled ones with numba's bounds checks.
+"""
+
+import contextlib
+import contextvars
+import itertools
+import warnings
+from typing import NamedTuple
+from unittest import mock
+
+import numpy as np
+import pytest
+from hypothesis import Phase, given, settings
+from hypothesis import strategies as st
+
+import dqlab as dq
+from dqlab import algorithms as dqa
+from dqlab import problems as dqp
+from dqlab import quantizers as dqq
+from dqlab._jit._generic import Verb
+from dqlab.algorithms import node_by_node
+from dqlab.algorithms._engine import decentralised, execution, parameter_server, sparse_setting, wire
+from dqlab.algorithms._engine import entry_point as door
+from dqlab.algorithms._engine.invoke import call_box
+from dqlab.algorithms._engine.method import step, transmit_exactly
+from dqlab.algorithms.asynchronous import AsynchronousDSGD
+from tests.support.examples import CASES, quantizer
+
+K = 3
+
+
+@dq.method
+class OneAtATime(NamedTuple):
+    stepsize: float
+
+    def first(self, problem, x0):
+        return (x0,)
+
+    def step(self, problem, t, state, wire):
+        k = t % dqp.workers(problem)
+        return (state[0] - self.stepsize * dq.transmit(wire, t, dqp.worker_gradient(problem, k, state[0]), k),)
+
+
+@dq.method
+class EveryThirdStep(NamedTuple):
+    """Sends nothing in two steps of three, and a number beside its vector."""
+
+    stepsize: float
+
+    def first(self, problem, x0):
+        return (x0,)
+
+    def step(self, problem, t, state, wire):
+        if t % 3 < 2:
+            return state
+        g = dqp.worker_gradient(problem, 0, state[0])
+        size = transmit_exactly(wire, t, np.abs(g[:1]))
+        return (state[0] - self.stepsize * dq.transmit(wire, t, g) / (1 + size[0]),)
+
+
+@dq.quantizer
+class SignsAndScale(NamedTuple):
+    dim: int
+
+    def encode(self, u, scale, rng, shared):
+        size = np.array([np.abs(u).mean()], np.float32).view(np.uint32)
+        return np.append((u > 0).astype(np.int64), size.astype(np.int64))
+
+    def decode(self, codes, scale, shared):
+        return codes[-1:].astype(np.uint32).view(np.float32)[0] * (2.0 * codes[:-1] - 1)
+
+    def alphabet(self):
+        return 2**32
+
+    def sections(self):
+        return (self.dim, 2), (1, 2**32)
+
+
+def draw_rows(dim):
+    X = np.random.default_rng(dim).standard_normal((6 * K + 2 * dim, dim))[: (6 * K + 2 * dim) // K * K]
+    return X / np.linalg.norm(X, axis=1).max(), np.where(X[:, 0] + X[::-1, -1] > 0, 1.0, -1.0)
+
+
+def build_oracle(dim):
+    return dqp.AbsoluteRegression.planted(dq.stream(0, "oracle"), dim, p=2, bound=1e-3)
+
+
+PROBLEMS = {
+    "one worker": lambda dim: dqp.LeastSquares.from_data(*draw_rows(dim)),
+    "mean": lambda dim: dqp.split_least_squares(*draw_rows(dim), workers=2),
+    "logistic": lambda dim: dqp.DecentralisedLogistic.from_data(*draw_rows(dim), nodes=K, strength=0.1),
+    "no minimiser": lambda dim: dqp.DecentralisedLogistic.from_data(*draw_rows(dim), nodes=K, strength=0),
+    "oracle": build_oracle,
+    "rows": lambda dim: draw_rows(dim)[0][:K],
+}
+SMOOTH, NODES = ("one worker", "mean", "logistic"), ("logistic", "no minimiser")
+RING = {"mixing": dq.networks.laplacian_weights(dq.networks.ring(K))}
+SGD = RING | {"work": dq.clock.FixedBatch(2), "stepsize": 0.1}
+SPARSE = {"batch": 2, "stepsize": 0.1, "penalty": 0.03}
+RANGES = {"ranges": np.ones(200)}
+
+# name: (kinds of problem, whether it takes a quantizer, options)
+METHODS = {
+    **dict.fromkeys(["gd", "agd", "hb", "tmm"], (SMOOTH, False, {})),
+    **dict.fromkeys(["nq_gd", "dq_gd", "dq_gd_varying", "ef_gd"], (SMOOTH, True, RANGES)),
+    **dict.fromkeys(["dq_agd", "dq_hb", "dq_tmm", "dq_momentum"], (SMOOTH, True, RANGES)),
+    **dict.fromkeys(["nq_gd_workers", "ef21_workers"], (("mean",), True, {"ranges": np.ones((200, 2))})),
+    **dict.fromkeys(["psgd", "mirror_descent"], (("oracle",), True, {"stepsize": 0.1, "record": 3})),
+    **dict.fromkeys(["quantimed_dsgd", "q_dsgd"], (NODES, True, SGD | {"epsilon": 0.5, "record": 3})),
+    **dict.fromkeys(["cmd_adagrad", "rda_adagrad", "prox_gd"], (NODES, True, SPARSE | {"record": 3})),
+    "dsgd": (NODES, False, SGD),
+    "choco_sgd": (NODES, True, SGD | {"gamma": 0.1}),
+    "async_dsgd": (NODES, False, RING | {"batch": 2, "speeds": dq.clock.UniformSpeeds(1, 9), "stepsize": 0.1}),
+    "gossip": (("rows",), True, RING),
+    "choco_gossip": (("rows",), True, RING | {"gamma": 0.1}),
+}
+CLASSES = {
+    type(one).__name__: one
+    for one in (dqa.DIANA(0.1, 0.1), dqa.EF21(0.1), dqa.MARINA(0.1, 0.3), dqa.MajorityVote(0.01))
+    + (OneAtATime(0.1), EveryThirdStep(0.1))
+}
+METHODS |= dict.fromkeys(CLASSES, ((*SMOOTH, "no minimiser"), True, {}))
+# One example of every class; gains quantize a length, not a vector.
+FIRST = {cls: one for cls, which in reversed(CASES) if (one := quantizer(cls, which)).dim > 1 and dqq.nbits(one)}
+QUANTIZERS = [*FIRST.values(), SignsAndScale(5)]
+
+
+def pack_vector(q, u, scale=1.0, shared=0):
+    """The length of a real message. Checks are on in a fresh context."""
+    arguments = q, np.array(u), scale, np.random.default_rng(0), shared, "clip"
+    return contextvars.Context().run(dqq.send, *arguments).nbits
+
+
+def pack_masked(link, wire, u, selected):
+    if isinstance(link, parameter_server.Whole):
+        mask = dq.bits.pack_fixed(selected.astype(np.int64), 1).nbits if wire.masked else 0
+        return pack_vector(link.quantizer, u * selected) + mask
+    if not wire.masked:
+        return pack_vector(link, u)
+    return contextvars.Context().run(lambda: dqq.pack_selected(link, dqq.encode_selected(link, u, selected)).nbits)
+
+
+def unwrap(q):
+    return getattr(q, "quantizer", q)
+
+
+def pack_call(verb, arguments, workers):
+    """The bits that workers send in one call of a generic function, from packed messages."""
+    first = arguments[0]
+    if verb is wire.transmit and type(first) is wire.Wire:
+        _, t, u, worker = (*arguments, 0)[:4]
+        copies = workers if len(first.quantizers) == 1 else 1
+        return copies * pack_vector(
+            unwrap(first.quantizers[worker]), u, first.book[t, worker, 0], first.keys[t, worker]
+        )
+    if verb is wire.transmit_exactly:
+        copies = workers if type(first) is wire.ExactWire else 1
+        return copies * 8 * len(np.asarray(arguments[2], np.float64).tobytes())
+    if verb is decentralised.broadcast:
+        return sum(pack_vector(unwrap(first.quantizer), row) for row in arguments[2])
+    if verb is step and type(first) is node_by_node.NodeByNode:
+        return sum(pack_vector(unwrap(arguments[4].quantizer), row) for row in arguments[3][0])
+    if verb is step and type(first) is AsynchronousDSGD:
+        return 8 * len(arguments[3][0][first.events[arguments[2]]].tobytes())
+    if verb is parameter_server.send and arguments[3] < workers:
+        link = parameter_server.Whole(unwrap(first.quantizer)) if isinstance(first, parameter_server.Whole) else first
+        return pack_masked(link, arguments[1], arguments[4], arguments[5])
+    return 0
+
+
+@contextlib.contextmanager
+def observe(workers):
+    """Run in plain Python; the list that is yielded has the packed bits of the last run's messages."""
+    packed, call = [], Verb.__call__
+
+    def spy(verb, *arguments, **options):
+        packed.append(pack_call(verb, arguments, workers))
+        return call(verb, *arguments, **options)
+
+    def run_plain(box, compiled, *arguments, name=None):
+        packed.clear()
+        with mock.patch.object(Verb, "__call__", spy):
+            call_box(box, False, *arguments)
+
+    with contextlib.ExitStack() as stack:
+        for module in (execution, decentralised, sparse_setting):
+            stack.enter_context(mock.patch.object(module, "call_box", run_plain))
+        stack.enter_context(warnings.catch_warnings(action="ignore"))
+        yield packed
+
+
+def check_accounting(name, kind, q, cost, steps, seed):
+    """`cost` is the budget, in messages per worker."""
+    _, compresses, options = METHODS[name]
+    problem = PROBLEMS[kind](q.dim)
+    workers = len(problem) if kind == "rows" else execution.count_workers(problem)
+    # Enough for one step, also with a mask or with exact vectors.
+    least = workers * (max(dqq.nbits(q), 64 * q.dim * (name == "MARINA" or not compresses)) + q.dim)
+    least += 64 * (name == "EveryThirdStep")
+    budget = int(least + cost * workers * (dqq.nbits(q) if compresses else 64 * q.dim))
+
+    def run(**length):
+        return dq.run(CLASSES.get(name, name), problem, q if compresses else None, seed=seed, **length, **options)
+
+    with observe(workers) as packed:
+        finished = run(steps=steps, budget_bits=budget)
+        assert finished.bits_up[-1] == sum(packed) <= budget
+        assert steps is None or finished.steps <= steps
+        if finished.steps != steps:
+            options = door.cut_schedules(options, finished.steps + 1)
+            assert run(steps=finished.steps + 1).bits_up[-1] > budget, "another step would have fitted"
+
+
+def test_every_method_and_quantizer_is_covered():
+    assert set(METHODS) - set(CLASSES) == set(dqa.ALGORITHMS)
+    assert {name for name in dqa.__all__ if getattr(dqa, name) in step.classes} <= set(CLASSES)
+    assert {cls for cls, _ in CASES} - set(FIRST) == {dqq.AGUQ, dqq.UniformGain}
+
+
+PAIRS = [(name, kind) for name, (kinds, _, _) in METHODS.items() for kind in kinds]
+
+
+@pytest.mark.parametrize(("name", "kind"), PAIRS)
+@settings(max_examples=6, deadline=None, derandomize=True, database=None, phases=[Phase.generate])
+@given(st.sampled_from(QUANTIZERS), st.floats(0, 6), st.none() | st.integers(1, 9), st.integers(0, 99))
+def test_bits_are_those_of_packed_messages(name, kind, q, cost, steps, seed):
+    check_accounting(name, kind, q, cost, steps, seed)
+
+
+FAMILIES = [("EF21", "no minimiser"), ("psgd", "oracle"), ("choco_sgd", "logistic"), ("cmd_adagrad", "no minimiser")]
+
+
+@pytest.mark.parametrize(
+    ("family", "q"), list(itertools.product(FAMILIES, QUANTIZERS)), ids=lambda value: type(value).__name__
+)
+def test_every_quantizer_on_every_kind_of_link(family, q):
+    check_accounting(*family, q, 3.5, None, 1)
+
+
+@pytest.mark.parametrize(
+    ("name", "kind", "q"),
+    [
+        ("MARINA", "no minimiser", SignsAndScale(5)),
+        ("gd", "logistic", dqq.Identity(5)),
+        ("cmd_adagrad", "no minimiser", dqq.TernGrad(5)),
+        ("gossip", "rows", SignsAndScale(5)),
+    ],
+)
+def test_compiled_runs_count_the_same(name, kind, q):
+    problem, options = PROBLEMS[kind](q.dim), METHODS[name][2]
+
+    def run():
+        return dq.run(CLASSES.get(name, name), problem, q, budget_bits=4000, **options)
+
+    with observe(K) as packed:
+        run()
+    assert 0 < run().bits_up[-1] == sum(packed) <= 4000

@@ -1,0 +1,68 @@
+"""What ran at a release runs today: every public name takes what it took, and the examples of its docstring print what they printed."""
+
+import doctest
+import importlib
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.support.released import interface
+
+RELEASES = sorted((Path(__file__).parent / "stored").glob("interface-*.json"))
+NOW = interface()
+
+
+def missing(before, now):
+    """What a program written against `before` would miss, as words; both are texts of parameters."""
+    before, now = ([(p.lstrip("*").rstrip("!"), p) for p in text.split()] for text in (before, now))
+    today, open_end = dict(now), any(p.startswith("**") for _, p in now)
+    for at, (name, p) in enumerate(before):
+        if p.startswith(("**", "...")):
+            continue
+        if name not in today:
+            if not open_end:
+                yield f"no parameter {name}"
+        elif today[name].endswith("!") and not p.endswith("!"):
+            yield f"{name} has lost its default"
+        elif not p.startswith("*") and (today[name].startswith("*") or [n for n, _ in now].index(name) != at):
+            yield f"{name} is not parameter {at + 1} any more"
+    yield from (f"{name} has to be given" for name, p in now if p.endswith("!") and name not in dict(before))
+
+
+@pytest.mark.parametrize("release", RELEASES, ids=lambda path: path.stem)
+def test_every_released_name_takes_what_it_took(release):
+    broken = []
+    for name, kept in json.loads(release.read_text(encoding="utf8")).items():
+        if name not in NOW:
+            broken.append(f"{name}: gone")
+        elif kept and NOW[name]:
+            broken += [f"{name}: {what}" for what in missing(kept[0], NOW[name][0])]
+    assert broken == []
+
+
+@pytest.mark.parametrize("release", RELEASES, ids=lambda path: path.stem)
+def test_released_examples_print_what_they_printed(release):
+    """Those that still stand in a docstring run with the others: see test_doctests."""
+    runner, parser = doctest.DocTestRunner(verbose=False), doctest.DocTestParser()
+    for name, kept in json.loads(release.read_text(encoding="utf8")).items():
+        if kept and kept[1] and kept[1] != (NOW.get(name) or ["", ""])[1]:
+            module = importlib.import_module(name.rpartition(".")[0])
+            runner.run(parser.get_doctest(kept[1], dict(vars(module)), name, None, None))
+    assert runner.summarize(verbose=False).failed == 0
+
+
+def test_breaks_are_seen():
+    assert list(missing("problem! *steps", "problem! *steps *more")) == []
+    assert list(missing("problem! *steps", "problem! steps!")) == ["steps has lost its default"]
+    assert list(missing("a! b", "b a!")) == ["a is not parameter 1 any more", "b is not parameter 2 any more"]
+    assert list(missing("a! *b", "a! **options")) == []
+    assert list(missing("a!", "a! c!")) == ["c has to be given"]
+
+
+def test_every_module_is_an_attribute_of_the_package():
+    """Programs may use `dqlab.results` after `import dqlab` alone, though modules are loaded when they are first used."""
+    code = "import dqlab, sys; dqlab.results.Sweep; assert 'numba' not in sys.modules; dqlab.store, dqlab.fingerprint"
+    subprocess.run([sys.executable, "-c", code], check=True)

@@ -1,0 +1,117 @@
+"""Claims on convolutional networks: Table 3's image rows, Figures 4, 5 and 6, and what batch normalisation does to a penalty."""
+
+import numpy as np
+import pytest
+from threadpoolctl import threadpool_limits
+
+import dqlab as dq
+from dqlab.experiments import xu
+from dqlab.theory import xu as theory
+from tests.support.xu import of_layers, small_network
+
+
+def adagrad(method, problem, x, free, eta, penalty, steps=8):
+    """(16) or (17), delta = 0, on some coordinates: losses, zeros and the iterate."""
+    x, z, c2, losses, zeros = x.copy(), np.zeros(free.size), np.zeros(free.size), [], []
+    for t in range(1, steps + 1):
+        q = dq.problems.gradient(problem, x)[free]
+        q = dq.quantizers.quantize(dq.quantizers.Threshold(free.size, rule="gaussian"), q)
+        z, c2 = z + q, c2 + q**2
+        with np.errstate(divide="ignore"):
+            step = np.where(c2 > 0, eta / np.sqrt(c2), 0)
+        if method == "rda":
+            x[free] = -step * np.sign(z) * np.maximum(np.abs(z) - t * penalty, 0)
+        else:
+            moved = x[free] - step * q
+            x[free] = np.sign(moved) * np.maximum(np.abs(moved) - step * penalty, 0)
+        losses.append(dq.problems.value(problem, x))
+        zeros.append(int(np.sum(x[free] == 0)))
+    return losses, zeros, x[free]
+
+
+@pytest.mark.parametrize("method", ["cmd", "rda"])
+def test_only_the_product_of_eta_and_lambda_matters(method):
+    problem, x = small_network()
+    free, c = of_layers(problem, "conv1/w", "conv1/bi", "full2/w", "full2/bi"), 2.0
+    scaled = x.copy()
+    scaled[free] *= c
+    losses, zeros, end = adagrad(method, problem, x, free, 0.1, 0.02)
+    others, again, far = adagrad(method, problem, scaled, free, 0.1 * c, 0.02 / c)
+    assert np.allclose(losses, others, rtol=1e-7) and zeros == again and max(zeros) > 0
+    assert np.allclose(far, c * end, rtol=1e-6, atol=1e-9) and np.ptp(losses) > 0.01
+    apart = adagrad(method, problem, scaled, free, 0.1 * c, 0.02)[0]
+    assert not np.allclose(losses, apart, rtol=1e-3)
+
+
+@pytest.mark.slow
+def test_table_3_images_a_kept_run_again():
+    """A cell of the kept table, made anew: rounding may differ from machine to machine, and grows with the steps."""
+    kept = xu.kept_images("digits").frame
+    row = kept[(kept.method == "Threshold RDA adagrad") & (kept.trial == 0)].iloc[0]
+    with threadpool_limits(1, "blas"):
+        again = xu.image_table3("digits", 0.2, 1, 0, methods=["Threshold RDA adagrad"], progress=False).frame.iloc[0]
+    assert again.steps == row.steps == 125 and again.dim == row.dim == 432_222
+    assert again.accuracy == pytest.approx(row.accuracy, abs=2) and again.sparsity == pytest.approx(row.sparsity, abs=1)
+    assert again.up == pytest.approx(row.up, rel=0.02) and again.error == pytest.approx(row.error, rel=0.2)
+
+
+def test_table_3_images_threshold_has_the_smaller_error():
+    """Eight comparisons at 95 % each: all intervals are on one side."""
+    for data in ("digits", "image_patches"):
+        table = xu.orderings(xu.kept_images(data))
+        errors = table[table.value == "error"]
+        assert len(errors) == 4 and (errors.verdict == "holds").all() and np.exp(errors.difference).min() > 3
+
+
+def test_table_3_images_rda_is_sparser():
+    for data in ("digits", "image_patches"):
+        table = xu.orderings(xu.kept_images(data))
+        assert (table[table.claim == "RDA is sparser than CMD"].low > 0).all()
+    digits = xu.orderings(xu.kept_images("digits"))
+    assert (digits[digits.claim == "RDA is sparser than CMD"].low > 40).all()
+
+
+def test_table_3_images_threshold_keeps_the_sparsity_of_rda():
+    """The pattern of the paper's five sparsities: ternary loses, more so both ways; the threshold does not."""
+    for sparsity in (
+        xu.kept_images("digits").frame.groupby("method").sparsity.mean(),
+        {name: row.sparsity for name, row in xu.TABLE3["MNIST"].items()},
+    ):
+        full = sparsity["32-bits RDA adagrad"]
+        assert sparsity["Ternary RDA adagrad"] < sparsity["Ternary RDA adagrad†"] - 4 < full - 4
+        assert sparsity["Threshold RDA adagrad†"] > full and sparsity["Threshold RDA adagrad"] > full
+
+
+def test_figure_4_gradients_over_the_iterations():
+    """Kept histograms, and one of them made again: the start of the first seed, before anything is trained."""
+    kept = xu.layer_rows(xu.kept_images("histograms"))
+    again = xu.layer_rows(xu.gradient_histograms("image_patches", [0], trials=1, seed=0, progress=False))
+    for row in again.itertuples():
+        (old,) = kept[(kept.layer == row.layer) & (kept.iteration == 0) & (kept.trial == 0)].itertuples()
+        assert row.kurtosis == pytest.approx(old.kurtosis, rel=1e-2)
+        assert np.allclose(row.density, old.density, atol=0.05) and row.density.sum() * 0.2 == pytest.approx(
+            1, abs=0.03
+        )
+    means = kept.groupby("layer")[["kurtosis", "exact", "rule", "ternary"]].mean()
+    conv, full = (means.loc[layer] for layer in xu.LAYERS)
+    assert conv["kurtosis"] < 6 < 10 < full["kurtosis"]
+    assert (means["rule"] < 1.25 * means["exact"]).all() and (means["ternary"] > 6 * means["rule"]).all()
+
+
+def test_figure_5_sparsity_over_lambda_and_eta():
+    runs = xu.kept_images("paths").frame.groupby(["method", "varied", "factor"]).sparsity.mean()
+    for method in xu.ADAGRAD:
+        assert runs[method, "penalty"].is_monotonic_increasing and np.ptp(runs[method, "penalty"]) > 0.05
+    assert runs["cmd_adagrad", "stepsize"].is_monotonic_increasing
+
+
+def test_figure_6_images_messages():
+    """From bits of real messages: both ways between a thirty-second and three of thirty-two bits; one way about half."""
+    for data in ("digits", "image_patches"):
+        saved = xu.transmission(xu.kept_images(data)).saved
+        for family in ("CMD", "RDA"):
+            for quantizer in ("Ternary", "Threshold"):
+                one, two = saved[f"{quantizer} {family} adagrad†"], saved[f"{quantizer} {family} adagrad"]
+                assert 0.43 < one < 0.75 and 0.905 < two < 0.969
+        assert saved.idxmax() in ("Threshold RDA adagrad", "Ternary RDA adagrad")
+    assert theory.savings_two_way(432_222, 432_222) == pytest.approx(0.90625, abs=1e-4)

@@ -1,0 +1,285 @@
+"""The house: its environments agree, the lock is clean, nothing points to one machine, importing is light."""
+
+import ast
+import os
+import re
+import runpy
+import subprocess
+import sys
+import tomllib
+
+import pytest
+import yaml
+from packaging.requirements import Requirement
+from packaging.specifiers import SpecifierSet
+
+from tests.conftest import ROOT
+from tests.support.repository import tracked
+
+SETTINGS = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf8"))
+PROJECT = SETTINGS["project"]
+CONDA_NAMES = {"matplotlib": "matplotlib-base", "dask[distributed]": "dask"}
+NOT_ON_CONDA = {"django-static-mathjax", "otter-grader", "sphinx-exercise", "sphinx-proof", "sphinx-revealjs"}
+EXTRAS = PROJECT["optional-dependencies"]
+
+
+def split(requirement):
+    """A requirement as (name, set of conditions)."""
+    name, conditions = re.match(r"([\w.\-]+(?:\[[\w,]+\])?)\s*(.*)", requirement).groups()
+    return name.lower(), frozenset(part.strip() for part in conditions.split(",") if part.strip())
+
+
+def declared(*extras):
+    """What the library needs on every platform, with these extras."""
+    needs = [*PROJECT["dependencies"], *(r for extra in extras for r in EXTRAS[extra])]
+    return dict(split(r) for r in needs if ";" not in r)
+
+
+def normal(name):
+    return re.sub(r"[-_.]+", "-", name.split("[")[0]).lower()
+
+
+def lock():
+    return (ROOT / "requirements.lock").read_text(encoding="utf8").splitlines()
+
+
+def test_environment_for_conda_equals_the_project():
+    environment = yaml.safe_load((ROOT / "environment.yml").read_text(encoding="utf8"))["dependencies"]
+    pip = next(entry["pip"] for entry in environment if isinstance(entry, dict))
+    conda = dict(split(entry) for entry in environment if isinstance(entry, str))
+    (version,) = conda.pop("python")
+    assert re.fullmatch(r"=\d+\.\d+", version)  # repo2docker passes over every other form
+    assert SpecifierSet(PROJECT["requires-python"]).contains(version[1:])
+    assert conda.pop("pip") == frozenset()
+    assert pip[-1] == "-e ."
+    by_pip = dict(split(entry) for entry in pip[:-1])
+    assert set(by_pip) == NOT_ON_CONDA
+    wanted = {
+        CONDA_NAMES.get(name, name): conditions for name, conditions in declared("cluster", "book", "grading").items()
+    }
+    assert conda | by_pip == wanted
+
+
+def test_lock_holds_versions_only():
+    assert all(re.fullmatch(r"[A-Za-z0-9._-]+==[0-9A-Za-z.]+", line) for line in lock())
+    names = [normal(line.split("==")[0]) for line in lock()]
+    assert len(names) == len(set(names)) and "dqlab" not in names
+
+
+def test_lock_satisfies_the_project():
+    locked = {normal(line.split("==")[0]): line.split("==")[1] for line in lock()}
+    for name, conditions in declared(*EXTRAS).items():
+        assert normal(name) in locked, f"{name} is not locked"
+        assert SpecifierSet(",".join(conditions)).contains(locked[normal(name)], prereleases=True), name
+
+
+def test_kernels_start_without_a_parser():
+    """From jsonschema 4.25 on, whatever reads a notebook first prepares grammars for 1.6 s, and every chapter's kernel does."""
+    assert not [line for line in lock() if line.startswith("rfc3987-syntax")]
+
+
+def test_lock_is_closed():
+    """What a locked package needs is locked, too."""
+    from importlib.metadata import PackageNotFoundError, requires
+
+    locked = {normal(line.split("==")[0]) for line in lock()}
+    missing = set()
+    for name in locked:
+        try:
+            needs = [Requirement(text) for text in requires(name) or []]
+        except PackageNotFoundError:
+            continue
+        missing.update(
+            f"{name} needs {r.name}"
+            for r in needs
+            if (not r.marker or r.marker.evaluate({"extra": ""})) and normal(r.name) not in locked
+        )
+    assert missing <= {f"{n} needs pip" for n in locked}
+
+
+def test_no_tracked_file_names_a_machine_or_a_registry():
+    hosts = ["py" + "pi.org", "files.python" + "hosted", "npm" + "js.org", "anaconda" + ".org", "index" + "-url"]
+    paths = ["/ho" + "me/", "/ro" + "ot/", "/wo" + "rk/", "/U" + "sers/", "/tm" + "p/env"]
+    found = []
+    for path in tracked():
+        text = path.read_bytes().decode("utf8", errors="ignore")
+        found += [f"{path.relative_to(ROOT)}: {word}" for word in [*hosts, *paths] if word in text]
+    assert found == []
+
+
+def test_no_tracked_file_is_large():
+    assert [p.name for p in tracked() if p.stat().st_size > 2**20] == []
+
+
+def test_arrows_run_one_way():
+    """theory imports nothing of dqlab; nothing below lab imports lab, figures or explore."""
+    low = [
+        "bits",
+        "streams",
+        "_generic",
+        "lattices",
+        "quantizers",
+        "problems",
+        "algorithms",
+        "theory",
+        "clock",
+        "networks",
+    ]
+    for name in low:
+        path = ROOT / "dqlab" / name
+        for file in sorted(path.rglob("*.py")) if path.is_dir() else [path.with_suffix(".py")]:
+            if not file.is_file():
+                continue
+            text = file.read_text(encoding="utf8")
+            upward = re.search(r"^\s*from (\.+|dqlab)(\.?)(lab|figures|explore|plots|experiments)\b", text, flags=re.M)
+            assert not upward, f"{file.name}: {upward and upward.group()}"
+            if name == "theory":
+                assert not re.search(r"^\s*(from (\.\.(?!_arguments\b)|dqlab)|import dqlab)", text, flags=re.M), (
+                    file.name
+                )
+
+
+IMPORT = """
+import sys
+import numba.core.compiler as compiler
+compiled = []
+original = compiler.compile_extra
+compiler.compile_extra = lambda *a, **k: compiled.append(a) or original(*a, **k)
+import dqlab
+heavy = {"matplotlib", "pandas", "sklearn", "dask", "distributed", "IPython", "ipywidgets", "scipy.optimize", "networkx", "jupyter_book"}
+print(len(compiled), sorted(heavy & set(sys.modules)))
+"""
+
+
+def test_import_compiles_nothing_and_loads_nothing_heavy():
+    done = subprocess.run([sys.executable, "-c", IMPORT], cwd=ROOT, capture_output=True, text=True, check=True)
+    assert done.stdout.split(maxsplit=1) == ["0", "[]\n"]
+
+
+def imported(*paths):
+    """The installed packages that source files import, however late."""
+    found = set()
+    for path in paths:
+        for node in ast.walk(ast.parse(path.read_text(encoding="utf8"))):
+            if isinstance(node, ast.Import):
+                found.update(alias.name.split(".")[0] for alias in node.names)
+            elif isinstance(node, ast.ImportFrom) and node.level == 0:
+                found.add(node.module.split(".")[0])
+    return found - {"dqlab", *sys.stdlib_module_names}
+
+
+MODULES = {
+    "scikit-learn": "sklearn",
+    "dask": "distributed",
+    "otter-grader": "otter",
+    "pillow": "PIL",
+    "pyyaml": "yaml",
+    "ipython": "IPython",
+}
+
+
+def modules(*extras):
+    names = (name.split("[")[0] for name in declared(*extras))
+    return {MODULES.get(name, name).replace("-", "_") for name in names}
+
+
+def test_the_library_needs_what_it_imports():
+    """The plain installation has every package that dqlab imports, however late, and no other; grading has its extra."""
+    sources = set((ROOT / "dqlab").rglob("*.py"))
+    grading = {path for path in sources if "grading" in path.parts}
+    visible = {path for path in sources if "visible_tests" in path.parts}  # in otter-grader's format
+    assert imported(*sources - grading - visible) - {"jax", "dask", "distributed", "torch"} == modules()
+    assert imported(*grading | visible) <= modules("grading")
+
+
+def test_the_map_names_every_folder_and_every_file_says_what_it_is():
+    page = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf8")
+    files = [path for path in (ROOT / "dqlab").rglob("*.py") if "visible_tests" not in path.parts]
+    assert [path for path in files if not ast.get_docstring(ast.parse(path.read_text(encoding="utf8")))] == []
+    folders = {path.relative_to(ROOT / "dqlab").parts[0] for path in files if path.parent.name != "dqlab"}
+    assert [name for name in sorted(folders) if f"{name}/" not in page] == []
+
+
+def test_the_reference_names_every_public_module():
+    import dqlab
+
+    pages = (ROOT / "book" / "appendix").glob("api*.md")
+    named = {line for page in pages for line in page.read_text(encoding="utf8").splitlines()}
+    modules = {f"dqlab.{name}" for name in dqlab.__all__ if type(getattr(dqlab, name)) is type(dqlab)}
+    papers = {"dqlab.theory.lin", "dqlab.theory.mayekar", "dqlab.experiments.lin"}  # packages of a paper each
+    assert modules - {"dqlab.theory", "dqlab.experiments"} | papers <= named
+
+
+def test_the_package_is_marked_as_typed():
+    assert (ROOT / "dqlab" / "py.typed").is_file()
+
+
+def test_files_without_types_are_old_ones():
+    """The list that mypy leaves out only shrinks: it had 321 files when it was made, and names none that is gone."""
+    unchecked = next(o["module"] for o in SETTINGS["tool"]["mypy"]["overrides"] if o.get("ignore_errors"))
+    assert len(unchecked) == len(set(unchecked)) <= 321
+    files = [
+        path.relative_to(ROOT) for folder in ("dqlab", "book", "benchmarks") for path in (ROOT / folder).rglob("*.py")
+    ]
+    modules = {
+        ".".join(path.with_suffix("").parts).removesuffix(".__init__") for path in files if path.parts[0] == "dqlab"
+    }
+    scripts = {path.stem for path in files if path.parts[0] != "dqlab"}
+    assert set(unchecked) - modules - scripts == set()
+
+
+def test_version_is_the_same_everywhere():
+    import dqlab
+
+    citation = yaml.safe_load((ROOT / "CITATION.cff").read_text(encoding="utf8"))
+    assert PROJECT["version"] == dqlab.__version__ == citation["version"]
+
+
+def test_help_lists_every_command():
+    """`make help` reads the Makefile itself."""
+    done = subprocess.run(["make", "help"], cwd=ROOT, capture_output=True, text=True, check=True)
+    for command in (
+        "book",
+        "test",
+        "check",
+        "types",
+        "lint",
+        "serve",
+        "site",
+        "pdf",
+        "zip",
+        "lab",
+        "bench",
+        "assignments",
+        "grade",
+        "leaderboard",
+        "kernels",
+        "clean",
+        "help",
+    ):
+        assert f"make {command} " in done.stdout
+
+
+@pytest.mark.parametrize(
+    "version, system, machine, words",
+    [
+        ((3, 12), "Linux", "x86_64", None),
+        ((3, 14), "Darwin", "arm64", None),
+        ((3, 10), "Linux", "x86_64", "Python 3.10 is too old"),
+        ((3, 15), "Linux", "x86_64", "Python 3.15 is too new for numba"),
+        ((3, 12), "Darwin", "x86_64", "conda env create -f environment.yml"),
+    ],
+)
+def test_what_cannot_be_installed_is_refused_with_a_reason(version, system, machine, words):
+    reason = runpy.run_path(str(ROOT / ".ci" / "supported.py"))["reason"](version, system, machine)
+    assert reason is None if words is None else words in reason
+
+
+def test_python_may_keep_what_it_compiles():
+    """Many CI images forbid it, which costs every process a second at its start."""
+    show = "show: ; @echo $${PYTHONDONTWRITEBYTECODE-unset}"
+    environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": "1"}
+    done = subprocess.run(
+        ["make", "-s", "--eval", show, "show"], cwd=ROOT, env=environment, capture_output=True, text=True
+    )
+    assert done.stdout == "unset\n"

@@ -1,0 +1,134 @@
+"""What `pip install` takes out of this folder works without it."""
+
+import os
+import re
+import runpy
+import shutil
+import subprocess
+import sys
+import zipfile
+from email import message_from_string
+
+import pytest
+
+from tests.conftest import ROOT
+
+
+@pytest.fixture(scope="module")
+def wheel(tmp_path_factory):
+    """The wheel, built from a copy: setuptools leaves folders where it builds."""
+    source, out = tmp_path_factory.mktemp("source"), tmp_path_factory.mktemp("wheel")
+    for name in ("pyproject.toml", "README.md", "LICENSE", "LICENSE-TEXT"):
+        shutil.copy(ROOT / name, source)
+    shutil.copytree(ROOT / "dqlab", source / "dqlab", ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copytree(ROOT / "book", source / "book", ignore=shutil.ignore_patterns("_*", "coursework"))
+    build = f"from setuptools import build_meta; build_meta.build_wheel({str(out)!r})"
+    subprocess.run([sys.executable, "-c", build], cwd=source, check=True, capture_output=True)
+    return next(out.glob("*.whl"))
+
+
+def test_the_wheel_holds_every_file_of_the_library(wheel):
+    with zipfile.ZipFile(wheel) as archive:
+        held = {name for name in archive.namelist() if ".dist-info/" not in name and ".data/" not in name}
+    files = (path for path in (ROOT / "dqlab").rglob("*") if path.is_file() and "__pycache__" not in path.parts)
+    assert held == {path.relative_to(ROOT).as_posix() for path in files}
+
+
+def test_the_wheel_says_what_it_needs(wheel):
+    with zipfile.ZipFile(wheel) as archive:
+        (name,) = (name for name in archive.namelist() if name.endswith(".dist-info/METADATA"))
+        metadata = message_from_string(archive.read(name).decode())
+    needs = [need for need in metadata.get_all("Requires-Dist") if "extra ==" not in need]
+    assert any(need.startswith("numba") for need in needs)
+    assert not any(re.match("jupyter|sphinx|otter|pytest|jax", need) for need in needs)
+    assert set(metadata.get_all("Provides-Extra")) >= {"book", "cluster", "grading", "jax", "test"}
+
+
+def test_the_ten_lines_run_from_the_wheel(wheel, tmp_path):
+    """Where there is no checkout."""
+    with zipfile.ZipFile(wheel) as archive:
+        archive.extractall(tmp_path / "site")
+    code, output = re.search(
+        r"```python\n(.*?)```\s*```text\n(.*?)```", (ROOT / "README.md").read_text("utf8"), re.S
+    ).groups()
+    (tmp_path / "ten_lines.py").write_text(code + "print(dq.__file__)\n", encoding="utf8")
+    environment = {**os.environ, "PYTHONPATH": str(tmp_path / "site")}
+    done = subprocess.run(
+        [sys.executable, "ten_lines.py"], cwd=tmp_path, env=environment, capture_output=True, text=True, check=True
+    )
+    assert done.stdout == output + str(tmp_path / "site" / "dqlab" / "__init__.py") + "\n"
+
+
+def test_an_installed_package_has_the_chapters(wheel, tmp_path):
+    install = [sys.executable, "-m", "pip", "install", "-q", "--no-deps", "--no-index", "--ignore-installed"]
+    subprocess.run([*install, "--prefix", str(tmp_path / "env"), str(wheel)], check=True, capture_output=True)
+    (site,) = (tmp_path / "env").glob("**/site-packages")
+    command = [sys.executable, "-c", "from dqlab.command import main; main()", "book", "chapters"]
+    environment = {**os.environ, "PYTHONPATH": str(site)}
+    done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=True)
+    toc = re.findall(r"file: book/(\w+/[\w-]+)$", (ROOT / "_toc.yml").read_text("utf8"), flags=re.M)
+    chapters = [
+        f"{place}.ipynb" for place in toc if (ROOT / "book" / f"{place}.ipynb").is_file() and "coursework" not in place
+    ]
+    assert f"{len(chapters)} chapters" in done.stdout
+    assert sorted(
+        p.relative_to(tmp_path / "chapters").as_posix() for p in (tmp_path / "chapters").rglob("*.ipynb")
+    ) == sorted(chapters)
+
+
+@pytest.mark.parametrize(
+    "machine, build, words",
+    [
+        ("aarch64", "", None),
+        ("AMD64", "", None),
+        ("armv7l", "", "no numba for the processor armv7l"),
+        ("x86_64", "musl", "Use a Linux with glibc"),
+        ("x86_64", "32-bit", "no numba for 32-bit Python"),
+        ("x86_64", "PyPy", "no numba for PyPy Python"),
+    ],
+)
+def test_machines_without_wheels_are_refused_with_a_reason(machine, build, words):
+    reason = runpy.run_path(str(ROOT / ".ci" / "supported.py"))["reason"]((3, 12), "Linux", machine, build)
+    assert reason is None if words is None else words in reason
+
+
+def test_the_versions_of_python_are_the_same_everywhere():
+    """pip refuses what the Makefile refuses."""
+    import tomllib
+
+    from packaging.specifiers import SpecifierSet
+
+    reason = runpy.run_path(str(ROOT / ".ci" / "supported.py"))["reason"]
+    wanted = SpecifierSet(tomllib.loads((ROOT / "pyproject.toml").read_text("utf8"))["project"]["requires-python"])
+    for minor in range(8, 20):
+        assert wanted.contains(f"3.{minor}") == (reason((3, minor), "Linux", "x86_64") is None)
+
+
+def test_colab_keeps_its_packages():
+    """pip leaves a package alone if its version is in range. otter-grader would replace ipywidgets, hence --no-deps."""
+    import tomllib
+
+    from packaging.requirements import Requirement
+
+    # From pip-freeze.txt of the repository googlecolab/backend-info, at 003ff57.
+    colab = {"ipython": "7.34.0", "ipywidgets": "7.7.1", "llvmlite": "0.44.0", "numba": "0.61.2", "numpy": "2.1.3"}
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf8"))["project"]
+    needs = {need.name: need.specifier for need in map(Requirement, project["dependencies"]) if not need.marker}
+    assert [name for name, version in colab.items() if not needs[name].contains(version)] == []
+    assert not needs.keys() & {"ipykernel", "jupyter_client", "traitlets"}
+    otter = next(need for need in project["optional-dependencies"]["grading"] if need.startswith("otter-grader"))
+    guide = (ROOT / "book" / "coursework" / "student-guide.md").read_text("utf8")
+    assert re.findall(r"%pip install (.*otter.*)", guide) == [f'-q --no-deps "{otter}"']
+
+
+@pytest.mark.parametrize("machine, allowed", [("x86_64", ["0.62.1"]), ("arm64", ["0.62.1", "0.63.0"])])
+def test_intel_macs_get_a_numba_that_has_wheels(machine, allowed):
+    """Without a bound pip takes the newest one, and fails to build it."""
+    import tomllib
+
+    from packaging.requirements import Requirement
+
+    mac = {"sys_platform": "darwin", "platform_machine": machine}
+    needs = map(Requirement, tomllib.loads((ROOT / "pyproject.toml").read_text("utf8"))["project"]["dependencies"])
+    ranges = [n.specifier for n in needs if n.name == "numba" and (not n.marker or n.marker.evaluate(mac))]
+    assert [version for version in ("0.62.1", "0.63.0") if all(version in each for each in ranges)] == allowed
