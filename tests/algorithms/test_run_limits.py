@@ -77,6 +77,12 @@ def test_a_compiled_run_refuses_a_late_misfit():
         dq.run(EF21(0.05), PROBLEM, q, steps=5, x0=start)
 
 
+def test_a_length_that_cannot_be_checked_is_named():
+    q = define(lambda self, u, scale, rng, shared: u, alphabet=None, nbits=lambda self: 512, inside=lambda *_: True)
+    with pytest.warns(UserWarning, match="Mine has no alphabet.*taken on trust"):
+        assert dq.run(EF21(0.05), PROBLEM, q, steps=2).bits[-1] == 1024
+
+
 def test_a_refused_quantizer_wins_no_race():
     race = {"cheat": (EF21(0.05), MISFITS["codes where its length is 8"]())}
     with warnings.catch_warnings(action="ignore"):

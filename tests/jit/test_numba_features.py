@@ -46,7 +46,7 @@ def add(box, x):
 
 def show():
     triple = travel.Packer().pack(dq.jit(lambda x: 3 * x)).open()
-    wire = empty_wire((Box(1),), None, np.zeros((1, 1), np.int64), (None,))
+    wire = empty_wire((dq.quantizers.Identity(1),), None, np.zeros((1, 1), np.int64), (None,))
     print(add(Box(3), np.arange(2)), weigh(Box(3)), triple(2), len(numba.typeof(wire)))
     print(sum(add.stats.cache_hits.values()))
 """

@@ -14,6 +14,7 @@ import numpy as np
 from numba import types
 from numba.extending import overload
 
+from ... import _checks
 from ..._jit._arrays import copy_to
 from ..._jit._generic import given_name, jit
 from ...quantizers import alphabet, decode, encode, nbits, overflows, pack, quantize, sections, send
@@ -151,6 +152,12 @@ def wrap(quantizer: Any) -> Audited:
     """A quantizer with its declared sections and an empty log."""
     parts = list_sections(quantizer)
     rows = SAMPLES if any(verb.class_of(quantizer) is not object for verb in (pack, send, nbits)) else 0
+    if not parts and pack.class_of(quantizer) is object:
+        rows = 0
+        _checks.warn(
+            f"quantizer: {given_name(type(quantizer))} has no alphabet, so no message can be packed and its nbits is "
+            f"taken on trust. {HOW_TO_DECLARE}"
+        )
     return Audited(
         quantizer,
         int(quantizer.dim),

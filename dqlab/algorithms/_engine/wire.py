@@ -17,7 +17,7 @@ from .run import FLOAT_BITS, SLACK, norm
 
 # the columns of a wire's book, for every step and worker: the scale, |u|, whether u was clipped, how many messages
 SCALE, SIZE, OUTSIDE, MESSAGES = range(4)
-BITS = SIZE  # in the last row of a step: the bits of all vectors that were sent exactly
+DIM, BITS = SCALE, SIZE  # in the last row of a step: the quantizers' dimension, and the bits that were sent exactly
 
 
 class Wire(NamedTuple):
@@ -117,7 +117,7 @@ def _transmit(wire, t, u, worker, scale):
     if not 0 <= worker < len(wire.quantizers):
         raise ValueError("transmit: worker is not one of the problem's workers, which are numbered from 0")
     quantizer = wire.quantizers[worker]
-    if u.ndim != 1 or u.size != quantizer.dim:
+    if u.ndim != 1 or u.size != wire.book[t, -1, DIM]:
         raise ValueError("transmit: expected a vector of the problem's dimension; transmit_exactly sends other sizes")
     scale = scale * wire.book[t, worker, SCALE]
     wire.book[t, worker, SIZE] = norm(u)
@@ -167,7 +167,7 @@ def empty_wire(
 ) -> Wire:
     """An unused wire. Quantizers are scaled to balls of the radii `ranges`, shape (T, K), or not at all."""
     book = np.zeros((keys.shape[0], keys.shape[1] + 1, 4))
-    book[:, :-1, SCALE] = 1.0
+    book[:, :-1, SCALE], book[:, -1, DIM] = 1.0, quantizers[0].dim
     if ranges is not None:
         book[:, :-1, SCALE] = ranges / np.array(
             [own if math.isfinite(own) else 1.0 for own in map(dynamic_range, quantizers)]
