@@ -4,6 +4,10 @@ PYTHON ?= python3
 VENV   ?= .venv
 BIN    := $(VENV)/bin
 WORKERS ?= auto
+PYTEST := $(BIN)/python -m pytest -q -n $(WORKERS)
+SUBMAKE := $(MAKE)
+# The round trip of every quantizer's messages, which is slow to compile with bounds checks.
+MESSAGES := or (ones_own_owes and messages)
 
 # Many CI images set this. Each of hundreds of processes would then compile all that it imports.
 unexport PYTHONDONTWRITEBYTECODE
@@ -22,10 +26,10 @@ $(LAB):   WITHIN := $(BOOK) $(GRADE)
 $(TEST):  WITHIN := $(BOOK) $(GRADE) $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help book test check types kernels lint serve site pdf zip lab bench assignments grade leaderboard clean
+.PHONY: help book test test-all check types kernels lint serve site pdf zip lab bench assignments grade leaderboard clean
 
 help: ## show this list
-	@awk -F ':.*## ' '/^[a-z]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
+	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
 
 # Files are compiled at the end, on all cores: pip would do it on one, and the sandboxes of graded notebooks cannot keep what they compile.
 # More than half are tests of packages, or large packages that no notebook loads: Python compiles of them what it needs.
@@ -40,12 +44,18 @@ $(BOOK) $(GRADE) $(LAB) $(TEST): requirements.lock pyproject.toml
 book: $(BOOK) ## build the book in _build/html, every chapter executed (ONLY=book/differential/lattices.ipynb: one of them)
 	@$(BIN)/python book/build.py $(ONLY)
 
-test: $(TEST) ## everything: style, notebooks (the book is then made of what they show), types, kernels uncompiled and bounds-checked, all tests, browser
-	$(BIN)/ruff check .
-	$(BIN)/ruff format --check .
-	$(BIN)/python -m pytest -p tests.support.notebooks -q -n $(WORKERS) --dist loadfile --nbval-lax --nbval-current-env book
-	@$(MAKE) --jobs=2 types book kernels
-	$(BIN)/python -m pytest -q -n $(WORKERS) --dist loadfile tests
+# The book is made of what the notebooks showed under nbval. $(1) selects tests, $(2) is passed to the stage of kernels.
+stages = @$(BIN)/python -m tests.support.stages \
+	'style=$(BIN)/ruff check . && $(BIN)/ruff format --check .' \
+	'notebooks=$(PYTEST) -p tests.support.notebooks --dist loadfile --nbval-lax --nbval-current-env book' \
+	'types, book and kernels=$(SUBMAKE) --no-print-directory --jobs=2 book types kernels $(2)' \
+	'tests=$(PYTEST) --dist loadfile $(1) tests'
+
+test: $(TEST) ## style, every notebook, types, the book, and all tests but the exhaustive ones
+	$(call stages,-m "not exhaustive",MESSAGES=)
+
+test-all: $(TEST) ## the same with every page at every width and theme, every known submission, the PDF and the leaderboard
+	$(call stages)
 
 check: $(TEST) ## for every day: style, types, and the tests nearest to what has changed since main (SINCE=commit)
 	$(BIN)/ruff check .
@@ -54,8 +64,8 @@ check: $(TEST) ## for every day: style, types, and the tests nearest to what has
 	@$(BIN)/python -m tests.support.affected $(SINCE)
 
 kernels: $(TEST) ## the contracts with kernels uncompiled (NumPy then checks every bound), and messages with bounds checked in compiled code
-	NUMBA_DISABLE_JIT=1 $(BIN)/python -m pytest -q -n $(WORKERS) -k 'not far_below and not second_moments' tests/quantizers/test_contract.py tests/algorithms/test_contract.py tests/algorithms/test_contract_oracles.py tests/bits/test_bits.py
-	NUMBA_BOUNDSCHECK=1 NUMBA_OPT=0 NUMBA_CACHE_DIR=_build/boundscheck $(BIN)/python -m pytest -q -n $(WORKERS) --dist loadfile -k 'test_bits.py or exact_and_reversible or compiled_runs' tests/quantizers/test_contract.py tests/bits/test_bits.py tests/algorithms/test_accounting.py
+	NUMBA_DISABLE_JIT=1 $(PYTEST) -k 'not far_below and not second_moments' tests/quantizers/test_contract.py tests/algorithms/test_contract.py tests/algorithms/test_contract_oracles.py tests/bits/test_bits.py
+	NUMBA_BOUNDSCHECK=1 NUMBA_OPT=0 NUMBA_CACHE_DIR=_build/boundscheck $(PYTEST) --dist loadfile -k 'test_bits.py or compiled_runs $(MESSAGES)' tests/quantizers/test_contract.py tests/bits/test_bits.py tests/algorithms/test_accounting.py
 
 types: $(TEST) ## mypy on every source file that is younger than the list in pyproject.toml
 	$(BIN)/mypy

@@ -3,25 +3,59 @@ name: Test
 on:
   push:
     branches: [main]
+    tags: ["v*"]
   pull_request:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch: # start it by hand before a release
 
 permissions:
   contents: read
 
 jobs:
   test:
+    if: github.event_name == 'pull_request' || (github.event_name == 'push' && github.ref_type == 'branch')
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: ./.github/actions/prepare
         with:
-          python-version: "3.12"
-      # From Ubuntu 24.04 on, AppArmor denies bubblewrap its user namespace, and the sandbox's tests would be skipped.
-      - name: Let bubblewrap run
-        run: |
-          sudo apt-get update -q
-          sudo apt-get install -q -y bubblewrap
-          sudo sysctl --ignore -w kernel.apparmor_restrict_unprivileged_userns=0
-          bwrap --unshare-all --ro-bind / / true
+          python: "3.12"
+          cache: test
       - run: .ci/run # installs what the machine lacks, then runs make test
+
+  test-all:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/prepare
+        with:
+          python: "3.12"
+          cache: test
+      - run: .ci/run test-all
+
+  library:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, python: "3.11", numba: "numba==0.61.0" }
+          - { os: ubuntu-latest, python: "3.11", numba: numba }
+          - { os: ubuntu-latest, python: "3.14", numba: numba }
+          - { os: macos-latest, python: "3.11", numba: "numba==0.61.0" }
+          - { os: macos-latest, python: "3.14", numba: numba }
+          - { os: windows-latest, python: "3.11", numba: "numba==0.61.0" }
+          - { os: windows-latest, python: "3.14", numba: numba }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/prepare
+        with:
+          python: ${{ matrix.python }}
+          cache: library-${{ matrix.numba }}
+      - run: python -m pip install . pytest pytest-xdist "${{ matrix.numba }}"
+      - run: python -m pytest -q -n auto --noconftest tests/repo/test_smoke.py tests/algorithms/test_run_limits.py

@@ -40,6 +40,20 @@ def chapters():
 
 
 PAGES = [*chapters(), "genindex.html", "search.html"]
+# What `make test` visits: the front page, a chapter, the live page, an assignment, a guide, the reference, the generated
+# tables, the cheat sheet and the search. `make test-all` visits all pages.
+ONE_OF_EACH_KIND = [
+    "book/intro.html",
+    "book/differential/differential-quantization.html",
+    "book/workbench/workbench.html",
+    "book/coursework/warm-up.html",
+    "book/coursework/student-guide.html",
+    "book/appendix/api-bits.html",
+    "book/appendix/claims.html",
+    "book/appendix/cheat-sheet.html",
+    "search.html",
+]
+assert set(ONE_OF_EACH_KIND) <= set(PAGES)
 
 
 class Quiet(http.server.SimpleHTTPRequestHandler):

@@ -4,7 +4,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from .book import PAGES, visiting
+from .book import ONE_OF_EACH_KIND, PAGES, visiting
 
 browser, visitors = ExitStack(), []
 
@@ -52,9 +52,12 @@ def turn(item):
     return PAGES.index(path), ORDER.index((name, width, mode))
 
 
+@pytest.hookimpl(tryfirst=True)  # marks must be there before -m selects by them
 def pytest_collection_modifyitems(items):
     """The tests of a page follow each other; one whose browser came to an end, which says nothing of the page, runs once more."""
     for item in items:
+        if {"view", "thin"} & set(getattr(item, "fixturenames", ())) and PAGES[turn(item)[0]] not in ONE_OF_EACH_KIND:
+            item.add_marker(pytest.mark.exhaustive)
         if "visitor" in getattr(item, "fixturenames", ()):
             item.add_marker(pytest.mark.flaky(reruns=1, only_rerun="TargetClosedError"))
     places = [at for at, item in enumerate(items) if {"view", "thin"} & set(getattr(item, "fixturenames", ()))]

@@ -120,7 +120,14 @@ def test_a_chapter_reads_like_the_page_before_anything_is_run(lab):
     assert page.problems == []
 
 
-@pytest.mark.parametrize("chapter", ["precision/ratq", "collaborative/gossip-and-mixing", "differential/quantizers"])
+@pytest.mark.parametrize(
+    "chapter",
+    [
+        "differential/quantizers",
+        pytest.param("precision/ratq", marks=pytest.mark.exhaustive),
+        pytest.param("collaborative/gossip-and-mixing", marks=pytest.mark.exhaustive),
+    ],
+)
 def test_all_cells_run_without_a_warning(lab, chapter):
     """As a reader runs them: no error, nothing on standard error, no name where a number belongs."""
     page, cells = lab.ran(chapter)

@@ -9,10 +9,18 @@ from pathlib import Path
 
 import pytest
 
+from dqlab._aliases import MOVED
 from tests.support.released import interface
 
 RELEASES = sorted((Path(__file__).parent / "stored").glob("interface-*.json"))
 NOW = interface()
+
+
+def follow_moves(example):
+    """An example with today's names in the two places that show where code lies: tracebacks and file names."""
+    for old, new in MOVED.items():
+        example = example.replace(f"\n{old}.", f"\n{new}.")
+    return example.replace("('streams.py', None)", "('__init__.py', None)")
 
 
 def missing(before, now):
@@ -50,7 +58,7 @@ def test_released_examples_print_what_they_printed(release):
     for name, kept in json.loads(release.read_text(encoding="utf8")).items():
         if kept and kept[1] and kept[1] != (NOW.get(name) or ["", ""])[1]:
             module = importlib.import_module(name.rpartition(".")[0])
-            runner.run(parser.get_doctest(kept[1], dict(vars(module)), name, None, None))
+            runner.run(parser.get_doctest(follow_moves(kept[1]), dict(vars(module)), name, None, None))
     assert runner.summarize(verbose=False).failed == 0
 
 

@@ -41,6 +41,7 @@ def graded():
         yield grade
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("student", ["ada", "grace", "emmy"])
 @pytest.mark.parametrize("name", NAMES)
 def test_the_reference_has_full_marks(graded, name, student):
@@ -48,6 +49,7 @@ def test_the_reference_has_full_marks(graded, name, student):
     assert lost(assignment, results["reference", student]) == {}, results["reference", student].messages
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", NAMES)
 def test_the_handed_out_notebook_has_no_points(graded, name):
     """Every test says in words that an answer is missing, and none fails by an error of Python's."""
@@ -59,6 +61,7 @@ def test_the_handed_out_notebook_has_no_points(graded, name):
     assert not re.findall(r"^(?!AssertionError)\w+(?:Error|Exception)\b: .*", said, re.MULTILINE)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name, number", list(known(0)))
 def test_a_wrong_submission_loses_the_right_points(graded, name, number):
     submission = submissions(name)[0][number]
@@ -67,12 +70,14 @@ def test_a_wrong_submission_loses_the_right_points(graded, name, number):
     assert lost(assignment, results["wrong", number]) == submission.loses, results["wrong", number].messages
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name, number", list(known(1)))
 def test_an_unusual_submission_loses_nothing(graded, name, number):
     assignment, results = graded(name)
     assert lost(assignment, results["unusual", number]) == {}, results["unusual", number].messages
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ASSIGNMENTS)
 def test_catch_rate(graded, name, record_property):
     """At least eight wrong and three unusual submissions of different kinds; all wrong ones are caught, and the rate is printed."""

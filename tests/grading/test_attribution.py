@@ -74,7 +74,7 @@ def test_blackboard_titles_logins_and_languages(tmp_path, title, logins, word, w
         "{}/hw_2026_1005_final.ipynb",
         "{}/warm_up_backup_2026-09-24-21-26-00_final.ipynb",
         "{}/submitted/final/v2/w.ipynb",
-        "{}/work/out/w.ipynb",
+        "{}/solution/out/w.ipynb",
         "hw_1_2026_{}.ipynb",
         "hw_101_{}_final.ipynb",
         "warm_up_{}_attempt_2026-09-24-21-26-00_hw_1_2026_final.ipynb",
@@ -86,7 +86,7 @@ def test_a_students_own_file_names_merge_nobody(tmp_path, path):
     ids = ["20260001", "20260002"]
     made = {path.format(who): notebook("", n=who) for who in ids}
     if "/out/" in path:
-        made |= {f"{who}/work/out/timestamp.txt": b"12" for who in ids}
+        made |= {f"{who}/solution/out/timestamp.txt": b"12" for who in ids}
     assert {one.data for one in find(tmp_path, made, ids).values()} == {notebook("", n=who) for who in ids}
 
 

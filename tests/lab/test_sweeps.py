@@ -660,8 +660,9 @@ def test_fingerprint_sees_compiled_helpers_classes_and_recursion():
     cls = "class C:\n  def f(self): return {}\ndef trial(stream): return C().f()"
     one, two = (made(cls.format(value), __name__="__main__") for value in (1, 2))
     assert fingerprint(one) != fingerprint(two)
-    loop = made("def even(n): return n == 0 or odd(n - 1)\ndef odd(n): return even(n - 1)", "even")
-    assert fingerprint(loop) == fingerprint(loop)
+    loop = "def even(n): return n == 0 or odd(n - 1)\ndef odd(n): return even(n - {})"
+    one, again, two = (fingerprint(made(loop.format(step), "even")) for step in (1, 1, 2))
+    assert one == again != two
 
 
 def test_fingerprint_sees_registered_kernels_and_own_modules(tmp_path, monkeypatch):

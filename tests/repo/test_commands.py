@@ -20,7 +20,7 @@ ASSIGNMENTS = sorted(path.stem for path in (ROOT / "book" / "coursework" / "mast
 GRADE = "make grade SUBMISSIONS=submissions/{0} OUT=marks/{0}"
 
 NOT_RUN = {
-    "runs these tests, and would recurse; .ci/run calls it": ["make test"],
+    "runs these tests, and would recurse; .ci/run calls it": ["make test", "make test-all"],
     "`make test` runs it just before these tests": ["make book"],
     "measures times, which mean nothing while other tests run": ["make bench"],
     "the guide says not to use it": ["otter grade"],
@@ -187,6 +187,7 @@ def test_packing_the_book(command, built):
 
 
 @pytest.mark.browser
+@pytest.mark.exhaustive
 @runs("make pdf")
 def test_printing_the_book(command, built):
     from pypdf import PdfReader
@@ -296,6 +297,7 @@ def test_make_grade_gives_the_reference_solution_every_point_of_the_tests(name, 
     assert (row["student"], float(row["by_tests"])) == ("ada", sum(q.points for q in questions if not q.manual)), row
 
 
+@pytest.mark.exhaustive
 @runs("make leaderboard SUBMISSIONS=submissions/challenge OUT=marks/challenge")
 def test_scoring_the_challenge(command, checkout):
     checkout.run("mkdir -p submissions/challenge && cp book/coursework/my_quantizer.py submissions/challenge/ada.py")

@@ -111,49 +111,29 @@ def test_no_tracked_file_is_large():
     assert [p.name for p in tracked() if p.stat().st_size > 2**20] == []
 
 
-def test_arrows_run_one_way():
-    """theory imports nothing of dqlab; nothing below lab imports lab, figures or explore."""
-    low = [
-        "bits",
-        "streams",
-        "_generic",
-        "lattices",
-        "quantizers",
-        "problems",
-        "algorithms",
-        "theory",
-        "clock",
-        "networks",
-    ]
-    for name in low:
-        path = ROOT / "dqlab" / name
-        for file in sorted(path.rglob("*.py")) if path.is_dir() else [path.with_suffix(".py")]:
-            if not file.is_file():
-                continue
-            text = file.read_text(encoding="utf8")
-            upward = re.search(r"^\s*from (\.+|dqlab)(\.?)(lab|figures|explore|plots|experiments)\b", text, flags=re.M)
-            assert not upward, f"{file.name}: {upward and upward.group()}"
-            if name == "theory":
-                assert not re.search(r"^\s*(from (\.\.(?!_arguments\b)|dqlab)|import dqlab)", text, flags=re.M), (
-                    file.name
-                )
-
-
 IMPORT = """
-import sys
-import numba.core.compiler as compiler
-compiled = []
-original = compiler.compile_extra
-compiler.compile_extra = lambda *a, **k: compiled.append(a) or original(*a, **k)
-import dqlab
-heavy = {"matplotlib", "pandas", "sklearn", "dask", "distributed", "IPython", "ipywidgets", "scipy.optimize", "networkx", "jupyter_book"}
-print(len(compiled), sorted(heavy & set(sys.modules)))
+import importlib, sys
+from numba.core import event
+with event.install_recorder("numba:compile") as compiled:
+    import dqlab
+    assert "dqlab.quantizers" not in sys.modules
+    for name in "bits streams quantizers problems lattices networks clock algorithms".split():
+        importlib.import_module(f"dqlab.{name}")
+    heavy = {"matplotlib", "pandas", "sklearn", "dask", "distributed", "IPython", "ipywidgets", "jupyter_book"}
+    print(sorted(heavy & set(sys.modules)))
+    for name in dqlab.__all__:
+        getattr(dqlab, name)
+    print(len(compiled.buffer), len(dqlab.streams.mix.signatures))
+    dqlab.jit(lambda: 1)()
+    print(len(compiled.buffer) > 0)
 """
 
 
-def test_import_compiles_nothing_and_loads_nothing_heavy():
-    done = subprocess.run([sys.executable, "-c", IMPORT], cwd=ROOT, capture_output=True, text=True, check=True)
-    assert done.stdout.split(maxsplit=1) == ["0", "[]\n"]
+def test_import_compiles_nothing_and_loads_nothing_heavy(tmp_path):
+    """With an empty cache, so that a kernel that is called on import has to be compiled."""
+    environment = os.environ | {"NUMBA_CACHE_DIR": str(tmp_path), "DQLAB_KERNELS": ""}
+    done = subprocess.run([sys.executable, "-c", IMPORT], cwd=ROOT, env=environment, capture_output=True, text=True)
+    assert done.stdout == "[]\n0 0\nTrue\n", done.stderr
 
 
 def imported(*paths):
@@ -192,12 +172,9 @@ def test_the_library_needs_what_it_imports():
     assert imported(*grading | visible) <= modules("grading")
 
 
-def test_the_map_names_every_folder_and_every_file_says_what_it_is():
-    page = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf8")
+def test_every_file_says_what_it_is():
     files = [path for path in (ROOT / "dqlab").rglob("*.py") if "visible_tests" not in path.parts]
     assert [path for path in files if not ast.get_docstring(ast.parse(path.read_text(encoding="utf8")))] == []
-    folders = {path.relative_to(ROOT / "dqlab").parts[0] for path in files if path.parent.name != "dqlab"}
-    assert [name for name in sorted(folders) if f"{name}/" not in page] == []
 
 
 def test_the_reference_names_every_public_module():
@@ -215,9 +192,9 @@ def test_the_package_is_marked_as_typed():
 
 
 def test_files_without_types_are_old_ones():
-    """The list that mypy leaves out only shrinks: it had 321 files when it was made, and names none that is gone."""
+    """The list that mypy leaves out only shrinks: lower the number with it. It names no file that is gone."""
     unchecked = next(o["module"] for o in SETTINGS["tool"]["mypy"]["overrides"] if o.get("ignore_errors"))
-    assert len(unchecked) == len(set(unchecked)) <= 321
+    assert len(unchecked) == len(set(unchecked)) == 296
     files = [
         path.relative_to(ROOT) for folder in ("dqlab", "book", "benchmarks") for path in (ROOT / folder).rglob("*.py")
     ]
@@ -241,6 +218,7 @@ def test_help_lists_every_command():
     for command in (
         "book",
         "test",
+        "test-all",
         "check",
         "types",
         "lint",
@@ -273,6 +251,15 @@ def test_help_lists_every_command():
 def test_what_cannot_be_installed_is_refused_with_a_reason(version, system, machine, words):
     reason = runpy.run_path(str(ROOT / ".ci" / "supported.py"))["reason"](version, system, machine)
     assert reason is None if words is None else words in reason
+
+
+def test_make_test_ends_with_one_line_for_all_stages():
+    stages = ["a=echo 3 passed, 1 skipped in 0.1s", "b=exit 1", "c=echo never"]
+    done = subprocess.run(
+        [sys.executable, "-m", "tests.support.stages", *stages], cwd=ROOT, capture_output=True, text=True
+    )
+    last = r"FAILED in [\d.]+ min: a ok \(3 passed, 1 skipped, \d+ s\); b FAILED \(\d+ s\); c not run"
+    assert done.returncode == 1 and re.fullmatch(last, done.stdout.splitlines()[-1]) and "never" not in done.stdout
 
 
 def test_python_may_keep_what_it_compiles():

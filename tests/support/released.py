@@ -11,6 +11,7 @@ import pkgutil
 import sys
 
 import dqlab
+from dqlab._aliases import MOVED
 
 
 def public_modules():
@@ -20,6 +21,12 @@ def public_modules():
         depth = found.name.count(".")
         if not any(part.startswith("_") for part in found.name.split(".")) and (depth == 1 or found.ispkg):
             yield importlib.import_module(found.name)
+
+
+def public_names():
+    """(name, module) of `public_modules`, and of those that stood alone in dqlab at a release."""
+    yield from ((module.__name__, module) for module in public_modules())
+    yield from ((old, importlib.import_module(old)) for old in MOVED if old.count(".") == 1 and "._" not in old)
 
 
 def parameters(thing):
@@ -54,10 +61,10 @@ def textual(example):
 def interface():
     """{name: [parameters, examples]} of functions and classes, and the names of everything else."""
     kept = {}
-    for module in public_modules():
+    for path, module in public_names():
         names = getattr(module, "__all__", None) or [name for name in vars(module) if not name.startswith("_")]
         for name in names:
-            thing, key = getattr(module, name), f"{module.__name__}.{name}"
+            thing, key = getattr(module, name), f"{path}.{name}"
             home = getattr(thing, "__module__", None) or "dqlab"
             if inspect.ismodule(thing) or not str(home).startswith("dqlab"):
                 continue

@@ -1,0 +1,34 @@
+name: Prepare
+description: Install Python, restore compiled kernels, and let bubblewrap run on Linux.
+
+inputs:
+  python:
+    description: The version of Python.
+    required: true
+  cache:
+    description: Jobs with the same name, system and Python share their kernels.
+    required: true
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-python@v5
+      with:
+        python-version: ${{ inputs.python }}
+    # A kernel's file name is a digest of its sources and of the processor, so an old cache is never wrong.
+    - uses: actions/cache@v4
+      with:
+        path: |
+          ~/.cache/dqlab
+          ~/Library/Caches/dqlab
+          ~/AppData/Local/dqlab
+        key: kernels-${{ runner.os }}-${{ inputs.python }}-${{ inputs.cache }}-${{ github.sha }}
+        restore-keys: kernels-${{ runner.os }}-${{ inputs.python }}-${{ inputs.cache }}-
+    # From Ubuntu 24.04 on, AppArmor denies bubblewrap its user namespace, and the sandbox's tests would be skipped.
+    - if: runner.os == 'Linux' && inputs.cache == 'test'
+      shell: bash
+      run: |
+        sudo apt-get update -q
+        sudo apt-get install -q -y bubblewrap
+        sudo sysctl --ignore -w kernel.apparmor_restrict_unprivileged_userns=0
+        bwrap --unshare-all --ro-bind / / true
