@@ -24,7 +24,7 @@ from typing import Any, NamedTuple
 import dask
 import numpy as np
 from dask.utils import parse_timedelta
-from distributed import Client, Event, Future, KilledWorker, get_client
+from distributed import Client, Event, Future, KilledWorker, LocalCluster, get_client
 
 from .pickling import Parcel
 from .processes import Outcome, describe_death
@@ -51,15 +51,29 @@ def run_on_cluster(
     build: Callable[[int], tuple[Call, Parcel]], cells: list[int], jobs: int
 ) -> Generator[Outcome, None, None]:
     """Yield the outcomes of `cells` from the active client's cluster. Closing the generator cancels the rest."""
-    dispatcher = _Dispatcher(get_client(), build, cells, jobs)
+    client = get_client()
+    dispatcher = _Dispatcher(client, build, cells, jobs)
     try:
-        yield from dispatcher.run()
+        with _keep_nannies(client):
+            yield from dispatcher.run()
     except (futures.CancelledError, OSError) as error:
         raise ConnectionError(
             "backend: the Dask scheduler does not answer any more, or has cancelled the sweep's tasks"
         ) from error
     finally:
         dispatcher.cancel()
+
+
+def _keep_nannies(client: Client) -> contextlib.AbstractContextManager[object]:
+    """Prevent a local cluster from closing the nannies that restart its workers.
+
+    15 s after a worker dies, the cluster closes its nanny for good if no worker of that name is connected. It does not
+    cancel this check when the worker returns, so a slow restart is enough, and so is a second death at the wrong time.
+    Other clusters need the check to release the batch jobs of workers that will not return.
+    """
+    if not isinstance(client.cluster, LocalCluster):
+        return contextlib.nullcontext()
+    return dask.config.set({"distributed.deploy.lost-worker-timeout": "365 days"})
 
 
 class _Dispatcher:

@@ -139,6 +139,15 @@ def test_dask_blames_only_the_cell_that_kills_its_worker(tmp_path):
 
 
 @pytest.mark.slow
+def test_a_local_cluster_keeps_a_worker_that_is_slow_to_restart():
+    key = "distributed.deploy.lost-worker-timeout"  # no process restarts within 1 ms
+    with configure({key: "1ms", "dqlab.lost-workers-timeout": TIMEOUT / 2}), open_cluster(1, 1):
+        result = start(sweep, segfault, {"k": range(3)}, backend="dask", jobs=1).result(TIMEOUT)
+        assert sys.modules["dask"].config.get(key) == "1ms"
+    assert result.frame.value.tolist() == [0, 2] and "WorkerDied" in result.failures[0].traceback
+
+
+@pytest.mark.slow
 def test_dask_resends_data_and_queued_cells_after_a_segfault():
     data = np.ones(100_000)
     with configure({"distributed.scheduler.allowed-failures": 0}), open_cluster(1, 1) as client:
