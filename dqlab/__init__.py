@@ -45,10 +45,12 @@ if TYPE_CHECKING:
     )
     from ._jit._generic import generic, jit
     from .algorithms._engine.entry_point import run
-    from .algorithms._engine.method import method, transmit
+    from .algorithms._engine.links import broadcast, draw_gradient, exchange, mix, sample_workers
+    from .algorithms._engine.method import method, transmit, transmit_exactly
     from .comparison import compare
     from .explore import questions
     from .figures import network_plots, planes, plots
+    from .problems.decorator import problem
     from .quantizers.own import quantizer
     from .streams import stream
 
@@ -57,10 +59,13 @@ __started__ = time.time_ns()  # files that changed later may differ from the cod
 __all__ = [
     "algorithms",
     "bits",
+    "broadcast",
     "clock",
     "compare",
     "comparison",
     "data",
+    "draw_gradient",
+    "exchange",
     "experiments",
     "explore",
     "figures",
@@ -69,20 +74,24 @@ __all__ = [
     "lab",
     "lattices",
     "method",
+    "mix",
     "network_plots",
     "networks",
     "planes",
     "plots",
+    "problem",
     "problems",
     "quantizer",
     "quantizers",
     "questions",
     "run",
+    "sample_workers",
     "stream",
     "streams",
     "testing",
     "theory",
     "transmit",
+    "transmit_exactly",
     "workbench",
 ]
 
@@ -90,14 +99,21 @@ __all__ = [
 def __getattr__(name: str) -> Any:
     """Load modules when they are first used: a script waits only for what it needs, and for numba only if it compiles something."""
     homes = {
+        "broadcast": "algorithms._engine.links",
         "compare": "comparison",
+        "draw_gradient": "algorithms._engine.links",
+        "exchange": "algorithms._engine.links",
         "generic": "_jit._generic",
         "jit": "_jit._generic",
         "method": "algorithms._engine.method",
+        "problem": "problems.decorator",
+        "mix": "algorithms._engine.links",
         "quantizer": "quantizers.own",
         "run": "algorithms._engine.entry_point",
+        "sample_workers": "algorithms._engine.links",
         "stream": "streams",
         "transmit": "algorithms._engine.method",
+        "transmit_exactly": "algorithms._engine.method",
     }  # where names that are not modules come from
     if name in homes:
         value = getattr(importlib.import_module(f".{homes[name]}", __name__), name)

@@ -3,11 +3,21 @@
 from .._aliases import import_moved
 from .chain import NesterovChain, nesterov_chain
 from .classification import Hinge, LogisticOracle
-from .decentralised import node_gradients, node_values, sample_gradient, sample_gradients, worker_gradient, workers
+from .constants import smoothness, worker_smoothness
+from .decentralised import (
+    node_gradients,
+    node_values,
+    sample_gradient,
+    sample_gradients,
+    worker_gradient,
+    worker_value,
+    workers,
+)
 from .decentralised_logistic import DecentralisedLogistic
 from .decentralised_quadratics import DecentralisedQuadratics
 from .decentralised_robust import DecentralisedRobust
 from .flat_stretch import FlatStretch
+from .functions import from_functions
 from .hard_oracles import BernoulliOracle, PaninskiOracle, bernoulli_oracle, paninski_oracle
 from .heavy_tailed import Gain, HeavyTailed, RareOracle, rare_oracle
 from .instances import random_spectrum, split_least_squares, worker_least_squares, worst_case_quadratic
@@ -15,11 +25,13 @@ from .least_squares import LeastSquares, SparseLeastSquares
 from .logistic import Logistic
 from .lp_ball import LpBall, conjugate, project
 from .mean import MeanOfProblems
+from .minimiser import distance_to_minimiser
 from .neural.convolutional import ConvNet
 from .neural.on_jax import JaxConvNet, JaxPerceptron
 from .neural.perceptron import Perceptron
 from .oracles import AbsoluteRegression
 from .penalty import Penalty
+from .splits import split_rows
 from .verbs import gradient, query, value
 
 __all__ = [
@@ -48,6 +60,8 @@ __all__ = [
     "SparseLeastSquares",
     "bernoulli_oracle",
     "conjugate",
+    "distance_to_minimiser",
+    "from_functions",
     "gradient",
     "nesterov_chain",
     "node_gradients",
@@ -59,10 +73,14 @@ __all__ = [
     "rare_oracle",
     "sample_gradient",
     "sample_gradients",
+    "smoothness",
     "split_least_squares",
+    "split_rows",
     "value",
     "worker_gradient",
     "worker_least_squares",
+    "worker_smoothness",
+    "worker_value",
     "workers",
     "worst_case_quadratic",
 ]

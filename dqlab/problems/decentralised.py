@@ -41,7 +41,15 @@ def _one(problem):
 
 @generic
 def worker_value(problem, k, x):
-    """f_k(x), the objective of worker k at x."""
+    """f_k(x), the objective of worker k = 0, ..., K - 1 at x. The objective f is the mean over the workers.
+
+    Examples
+    --------
+    >>> import dqlab as dq
+    >>> problem = dq.problems.from_functions([lambda x: x[0], lambda x: 3 * x[0]], [lambda x: 1, lambda x: 3], dim=1)
+    >>> [dq.problems.worker_value(problem, k, [2.0]) for k in (0, 1)], dq.problems.value(problem, [2.0])
+    ([2.0, 6.0], 4.0)
+    """
     return float(worker_value.kernel(problem)(problem, _one_of(workers(problem), k, "k"), point(problem, x)))
 
 

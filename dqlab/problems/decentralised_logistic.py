@@ -5,11 +5,13 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .dealt_rows import DealtRows, dealing_order, dealt_evenly
+from .dealt_rows import DealtRows
 from .logistic import LogisticLoss, logistic_minimiser
 from .newton import certified
 from .own import problem
 from .rows import DenseRows, checked_labels, rows_of
+from .splits import order_rows
+from .uneven_rows import UnevenRows, bound_rows, is_even, refuse_subclass
 
 
 class _Fields(NamedTuple):
@@ -54,26 +56,46 @@ class DecentralisedLogistic(LogisticLoss, DealtRows, _Fields):
     __slots__ = ()
 
     @classmethod
-    def from_data(cls, X, y, nodes, strength, rng=None, *, deal=None):
-        """Deal the rows of X, shape (nodes m, dim) dense or scipy.sparse, with labels y in {-1, +1}, to the nodes.
+    def from_data(cls, X, y, nodes, strength, rng=None, *, deal=None, sizes=None, concentration=None):
+        """Split the rows of X, shape (rows, dim) dense or scipy.sparse, with labels y in {-1, +1}, over the nodes.
+
+        No row is dropped, and f is the mean loss over all rows plus the penalty. If the nodes' sizes differ, each
+        multiplies its mean loss by its size over the mean size; `L` and `noise` include these factors, `samples` is
+        the smallest size, and node k holds the rows ``starts[k]:starts[k + 1]``.
 
         Parameters
         ----------
         nodes : int
-            n, which divides the number of rows.
+            n, at most the number of rows.
         strength : float
             The weight of the l2 penalty, at least 0; with 0 the minimiser is not looked for, since there may be none.
         rng : numpy.random.Generator, optional
             For the deals that draw.
-        deal : {"storage", "shuffled", "label", "iid"}
-            In storage order, as the paper does (the default without `rng`); shuffled (the default with `rng`); sorted by label, which makes
-            nodes as different as can be; or every node's rows drawn with replacement from all, so that the nodes are alike
-            and the data are their population.
+        deal : {"storage", "shuffled", "label", "dirichlet", "iid"}
+            In storage order, as the paper does (the default without `rng`); shuffled (the default with `rng`); sorted
+            by label; with Dirichlet label proportions; or drawn with replacement. See `split_rows`.
+        sizes : array, shape (nodes,), optional
+            Row counts, or fractions that sum to 1.
+        concentration : float, optional
+            Of the Dirichlet distribution, 0.5 by default. The smaller it is, the more the nodes differ.
+
+        Examples
+        --------
+        >>> import numpy as np
+        >>> import dqlab as dq
+        >>> X = np.random.default_rng(0).standard_normal((103, 5))
+        >>> y = np.sign(X[:, 0])
+        >>> split = dq.problems.DecentralisedLogistic.from_data
+        >>> whole = split(X, y, nodes=1, strength=0.1)
+        >>> skewed = split(X, y, nodes=20, strength=0.1, rng=dq.stream(0, "split"), deal="dirichlet", concentration=0.3)
+        >>> skewed.nodes, int(skewed.starts[-1]), bool(np.allclose(skewed.minimiser, whole.minimiser))
+        (20, 103, True)
         """
         strength = _checks.positive(strength, "strength", zero=True)
         X = X if hasattr(X, "tocsr") else _checks.matrix(X, "X")
         y = checked_labels(y, X.shape[0])
-        samples, order = dealt_evenly(y.size, nodes), dealing_order(y, rng, deal)
+        order, starts = order_rows(y, nodes, rng, deal, sizes, concentration)
+        samples = int(np.diff(starts).min())
         rows, y = rows_of(X, order), y[order]
         A, minimiser = rows.matrix(), np.empty(0)
         if strength:
@@ -83,5 +105,28 @@ class DecentralisedLogistic(LogisticLoss, DealtRows, _Fields):
         squares = (
             np.einsum("rc,rc->r", A, A) if isinstance(rows, DenseRows) else np.asarray(A.power(2).sum(axis=1)).ravel()
         )
+        if not is_even(starts):
+            refuse_subclass(cls, DecentralisedLogistic)
+            largest, noise = bound_rows(squares, starts)
+            return UnevenLogistic(rows, y, nodes, samples, strength, minimiser, largest / 4 + strength, noise, starts)
         noise = float(squares.reshape(nodes, -1).mean(axis=1).max())
         return cls(rows, y, nodes, samples, strength, minimiser, float(squares.max()) / 4 + strength, noise)
+
+
+class _UnevenFields(NamedTuple):
+    rows: tuple
+    y: np.ndarray
+    nodes: int
+    samples: int
+    strength: float
+    minimiser: np.ndarray
+    L: float
+    noise: float
+    starts: np.ndarray
+
+
+@problem
+class UnevenLogistic(UnevenRows, _UnevenFields, DecentralisedLogistic):
+    """A `DecentralisedLogistic` whose node k holds the rows ``starts[k]:starts[k + 1]``."""
+
+    __slots__ = ()

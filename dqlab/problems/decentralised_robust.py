@@ -9,9 +9,12 @@ from typing import NamedTuple
 import numpy as np
 
 from .. import _checks
-from .dealt_rows import DealtRows, dealing_order, dealt_evenly
+from .dealt_rows import DealtRows
 from .own import problem
-from .rows import DenseRows, row_times, rows_of
+from .rows import DenseRows, SparseRows, row_times, rows_of
+from .spectral import compute_squared_norm
+from .splits import order_rows
+from .uneven_rows import UnevenRows, bound_rows, is_even, refuse_subclass
 
 STEEPEST = 27 / 64  # the largest square of the loss's derivative, at r**2 = 1/3
 
@@ -77,23 +80,31 @@ class DecentralisedRobust(DealtRows, _Fields):
         return 2.0 * r / (1.0 + r * r) ** 2
 
     @classmethod
-    def from_data(cls, X, y, nodes, rng=None, *, scale=1.0):
-        """Deal the rows of X, shape (nodes m, dim) dense or scipy.sparse, with targets y, to the nodes.
+    def from_data(cls, X, y, nodes, rng=None, *, scale=1.0, deal=None, sizes=None, concentration=None):
+        """Split the rows of X, shape (rows, dim) dense or scipy.sparse, with targets y, over the nodes.
+
+        No row is dropped. Nodes of different sizes are weighted as in ``DecentralisedLogistic.from_data``.
 
         Parameters
         ----------
         nodes : int
-            n, which divides the number of rows.
+            n, at most the number of rows.
         rng : numpy.random.Generator, optional
             Shuffles the rows first; they are dealt in storage order unless it is given.
         scale : float
             How large a residual counts as one: rows and targets are divided by it.
+        deal, sizes, concentration : optional
+            How the rows are split; see `split_rows`.
         """
         scale = _checks.positive(scale, "scale")
         X = X if hasattr(X, "tocsr") else _checks.matrix(X, "X")
         y = _checks.vector(y, "y", X.shape[0]).astype(np.float64)
-        samples, order = dealt_evenly(y.size, nodes), dealing_order(y, rng)
-        return cls._of(rows_of(X / scale, order), y[order] / scale, samples, np.empty(0))
+        order, starts = order_rows(y, nodes, rng, deal, sizes, concentration)
+        rows, y = rows_of(X / scale, order), y[order] / scale
+        if is_even(starts):
+            return cls._of(rows, y, int(starts[1]), np.empty(0))
+        refuse_subclass(cls, DecentralisedRobust)
+        return _build_uneven(rows, y, starts)
 
     @classmethod
     def planted(cls, rng, nodes, dim, samples=20, *, outliers=0.0, noise=0.0, spread=0.0, size=1.0):
@@ -152,3 +163,35 @@ class DecentralisedRobust(DealtRows, _Fields):
         noise = STEEPEST * float(squares.reshape(-1, m).mean(axis=1).max())
         L, node_L = 2 * float(squares.max()), 2 * float(tops.max()) / m
         return cls(rows, y, len(parts), m, minimiser, L, noise, node_L, STEEPEST * float(tops.mean()) / m)
+
+
+class _UnevenFields(NamedTuple):
+    rows: tuple
+    y: np.ndarray
+    nodes: int
+    samples: int
+    minimiser: np.ndarray
+    L: float
+    noise: float
+    node_L: float
+    heterogeneity: float
+    strength: float
+    starts: np.ndarray
+
+
+@problem
+class UnevenRobust(UnevenRows, _UnevenFields, DecentralisedRobust):
+    """A `DecentralisedRobust` whose node k holds the rows ``starts[k]:starts[k + 1]``."""
+
+    __slots__ = ()
+
+
+def _build_uneven(rows: DenseRows | SparseRows, y: np.ndarray, starts: np.ndarray) -> UnevenRobust:
+    """Build the problem with the constants of `DecentralisedRobust`, each scaled by the factors of the nodes."""
+    A, sizes = rows.matrix(), np.diff(starts)
+    largest, variance = bound_rows((A * A).sum(axis=1), starts)
+    norms = np.array([compute_squared_norm(A[first : first + size]) for first, size in zip(starts, sizes)])
+    node_L = 2 * float(norms.max() / sizes.mean())
+    heterogeneity = STEEPEST * float((sizes * norms).mean() / sizes.mean() ** 2)
+    constants = 2 * largest, STEEPEST * variance, node_L, heterogeneity
+    return UnevenRobust(rows, y, sizes.size, int(sizes.min()), np.empty(0), *constants, 0.0, starts)

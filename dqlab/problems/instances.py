@@ -6,6 +6,7 @@ from .. import _checks
 from .._jit._arrays import aligned
 from .least_squares import LeastSquares
 from .mean import MeanOfProblems
+from .splits import split_rows
 
 
 def random_spectrum(kappa, rng, *, m=None, n=64):
@@ -150,17 +151,21 @@ def worker_least_squares(L, mu, rng, *, n=16, m=None, spread=0.0):
     return MeanOfProblems(parts)
 
 
-def split_least_squares(A, y, workers, rng=None):
+def split_least_squares(A, y, workers, rng=None, *, deal=None, sizes=None, concentration=None, ridge=0.0):
     """The rows of one least-squares problem, dealt out to K workers: f = mean_k f_k, f_k(x) = |y_k - A_k x|^2 / 2.
 
     Parameters
     ----------
     A, y : array or scipy.sparse matrix, shape (m, n), and array, shape (m,)
-        Every worker's part of A has full column rank.
+        Every worker's part of A has full column rank, unless there is a ridge.
     workers : int
-        K >= 1; the parts differ by one row at most.
+        K >= 1; by default the parts differ by one row at most.
     rng : numpy.random.Generator, optional
         Shuffles the rows first; they are dealt in order unless it is given.
+    deal, sizes, concentration : optional
+        How the rows are split; see `split_rows`. Every split gives the same f, except "iid".
+    ridge : float
+        Adds ridge |x|^2 / 2 to every f_k, and so to f.
 
     Examples
     --------
@@ -172,12 +177,11 @@ def split_least_squares(A, y, workers, rng=None):
     """
     A = _checks.matrix(A.toarray() if hasattr(A, "toarray") else A, "A")
     y = _checks.vector(y, "y", A.shape[0]).astype(np.float64, copy=False)
-    workers = _checks.integer(workers, "workers", 1)
-    order = np.arange(A.shape[0]) if rng is None else _checks.generator(rng, "rng").permutation(A.shape[0])
+    ridge = _checks.positive(ridge, "ridge", zero=True)
     parts = []
-    for k, rows in enumerate(np.array_split(order, workers)):
+    for k, rows in enumerate(split_rows(y, workers, rng, deal=deal, sizes=sizes, concentration=concentration)):
         try:
-            parts.append(LeastSquares.from_data(A[rows], y[rows]))
+            parts.append(LeastSquares.from_data(A[rows], y[rows], ridge))
         except ValueError as error:
             raise ValueError(f"workers: worker {k} of {workers} has {len(rows)} rows; {error}") from None
     return MeanOfProblems(parts)

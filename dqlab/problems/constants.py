@@ -1,0 +1,129 @@
+"""Smoothness constants of an objective and of its workers' functions."""
+
+import itertools
+from typing import Any
+
+import numpy as np
+
+from .._jit._generic import given_name, plain
+from .decentralised import workers
+from .decentralised_logistic import DecentralisedLogistic
+from .decentralised_quadratics import DecentralisedQuadratics
+from .decentralised_robust import DecentralisedRobust
+from .least_squares import LeastSquares
+from .logistic import Logistic
+from .mean import MeanOfProblems
+from .rows import SparseRows
+from .spectral import compute_squared_norm
+
+CURVATURES = {DecentralisedLogistic: 0.25, DecentralisedRobust: 2.0}  # the largest |second derivative| of each loss
+
+
+def smoothness(problem: Any) -> float:
+    """The smoothness constant of f itself: a Lipschitz constant of its gradient.
+
+    For a problem with several workers, ``problem.L`` also bounds every worker or every sample, and can be much larger.
+
+    Parameters
+    ----------
+    problem : problem
+
+    Returns
+    -------
+    float
+        For logistic regression on m rows A, dense or sparse, lambda_max(A^T A) / (4 m) + strength; for robust
+        regression 2 lambda_max(A^T A) / m; for quadratics the largest eigenvalue of the Hessian. ``problem.L`` where
+        nothing better is known.
+
+    Raises
+    ------
+    ValueError
+        If the constant is unknown.
+
+    Examples
+    --------
+    >>> import numpy as np
+    >>> import dqlab as dq
+    >>> X, y = np.diag([4.0, 2.0, 2.0, 2.0]), [1, -1, 1, -1]
+    >>> problem = dq.problems.DecentralisedLogistic.from_data(X, y, nodes=2, strength=0.5)
+    >>> dq.problems.smoothness(problem), problem.L
+    (1.5, 4.5)
+    """
+    if curvature := _find_curvature(problem):
+        return curvature * compute_squared_norm(problem.rows.matrix()) / problem.y.size + problem.strength
+    if isinstance(problem, Logistic):
+        A = SparseRows(problem.data, problem.indices, problem.indptr, problem.dim).matrix()
+        return compute_squared_norm(A) / (4 * problem.y.size) + problem.ridge
+    if isinstance(problem, DecentralisedQuadratics):
+        return float(problem.mean_curvatures.max())
+    if isinstance(problem, MeanOfProblems):
+        exact = type(problem.problems[0]) is LeastSquares
+        return float(problem.tightened().L if exact else worker_smoothness(problem).mean())
+    for name in ("L", "worker_L"):
+        if (known := _read_constants(problem, name)) is not None:
+            return float(known.mean())
+    raise ValueError(
+        f"L: the smoothness constant of this {given_name(type(problem))} is unknown; give L=... to from_functions, "
+        "or give the class a field L"
+    )
+
+
+def worker_smoothness(problem: Any) -> np.ndarray:
+    """The smoothness constants L_k of the functions whose gradients `worker_gradient` returns.
+
+    With weights or an uneven split they include the factor by which a worker's function is scaled.
+
+    Parameters
+    ----------
+    problem : problem
+
+    Returns
+    -------
+    array, shape (workers,)
+
+    Raises
+    ------
+    ValueError
+        If the constants are unknown. The constant of f does not bound those of its workers.
+
+    Examples
+    --------
+    >>> import numpy as np
+    >>> import dqlab as dq
+    >>> X, y = np.diag([4.0, 2.0, 2.0, 2.0]), [1, -1, 1, -1]
+    >>> problem = dq.problems.DecentralisedLogistic.from_data(X, y, nodes=2, strength=0.5)
+    >>> constants = dq.problems.worker_smoothness(problem)
+    >>> constants
+    array([2.5, 1. ])
+    >>> round(float(np.sqrt(np.mean(constants**2))), 3)  # the quadratic mean, which EF21's step size depends on
+    1.904
+    """
+    if curvature := _find_curvature(problem):
+        A, rows = problem.rows.matrix(), problem.y.size
+        starts = problem.starts if hasattr(problem, "starts") else range(0, rows + 1, problem.samples)
+        norms = np.array([compute_squared_norm(A[first:last]) for first, last in itertools.pairwise(starts)])
+        return curvature * norms * problem.nodes / rows + problem.strength
+    if isinstance(problem, DecentralisedQuadratics):
+        return problem.curvatures.max(axis=1)
+    if isinstance(problem, MeanOfProblems):
+        return np.array([smoothness(part) for part in problem.problems])
+    count = int(plain(workers.kernel(problem))(problem))
+    if count == 1:
+        return np.array([smoothness(problem)])
+    known = _read_constants(problem, "worker_L")
+    if known is None or known.shape != (count,):
+        raise ValueError(
+            f"L: the smoothness constants of the {count} workers of this {given_name(type(problem))} are unknown; give "
+            "L as a list with one number per worker to from_functions, or give the class such an array worker_L"
+        )
+    return known
+
+
+def _find_curvature(problem: Any) -> float | None:
+    return next((curvature for cls, curvature in CURVATURES.items() if isinstance(problem, cls)), None)
+
+
+def _read_constants(problem: Any, name: str) -> np.ndarray | None:
+    """Return an attribute as an array, or None if it is absent, None, empty or not finite."""
+    constants = np.array(getattr(problem, name, None), np.float64)
+    return constants if constants.size and np.isfinite(constants).all() else None

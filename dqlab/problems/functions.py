@@ -1,0 +1,197 @@
+"""An objective from plain Python functions, for one worker or for K."""
+
+import inspect
+import math
+from collections.abc import Callable, Sequence
+from typing import Any, NamedTuple
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from .. import _checks
+from .._jit._generic import plain
+from ..streams import key
+from .callbacks import call_scalar, call_vector
+from .decorator import problem
+
+Function = Callable[..., Any]
+
+
+@problem(compiled=False)
+class FunctionProblem(NamedTuple):
+    """The problem that `from_functions` returns.
+
+    It is a tuple of the functions themselves, so that the fingerprint of a stored sweep covers their code.
+    """
+
+    values: tuple[Function, ...]
+    gradients: tuple[Function, ...]
+    stochastic_gradients: tuple[Function, ...]
+    scales: np.ndarray  # K w_k
+    dim: int
+    workers: int
+    L: float
+    mu: float
+    worker_L: np.ndarray
+    minimiser: np.ndarray
+
+    def __repr__(self) -> str:
+        return f"FunctionProblem(dim={self.dim}, workers={self.workers}, L={self.L}, mu={self.mu})"
+
+    @property
+    def kappa(self) -> float:
+        """The condition number L / mu."""
+        return self.L / self.mu if self.mu else math.inf
+
+    def worker_value(self, k: int, x: np.ndarray) -> float:
+        return float(self.scales[k]) * call_scalar(self.values[k], _label("value", k, self.workers), x)
+
+    def worker_gradient(self, k: int, x: np.ndarray) -> np.ndarray:
+        return self.scales[k] * call_vector(self.gradients[k], _label("gradient", k, self.workers), x)
+
+    def sample_gradient(self, k: int, x: np.ndarray, size: int, rng: np.random.Generator, out: np.ndarray) -> None:
+        seed = plain(key)(rng)  # one key per call, however much the function draws: runs with one seed stay paired
+        if size == 0:
+            out[:] = 0.0
+        elif self.stochastic_gradients:
+            function, name = self.stochastic_gradients[k], _label("stochastic_gradient", k, self.workers)
+            out[:] = self.scales[k] * call_vector(function, name, x, int(size), np.random.default_rng(seed))
+        else:
+            out[:] = self.worker_gradient(k, x)
+
+
+def from_functions(
+    value: Function | Sequence[Function],
+    gradient: Function | Sequence[Function],
+    dim: int,
+    *,
+    L: ArrayLike | None = None,
+    mu: ArrayLike | None = None,
+    minimiser: ArrayLike | None = None,
+    stochastic_gradient: Function | Sequence[Function] | None = None,
+    weights: ArrayLike | None = None,
+) -> FunctionProblem:
+    """Create a problem from plain Python functions: f itself, or f = sum_k w_k f_k with one function per worker.
+
+    The functions are not compiled, so they may use NumPy, scipy.sparse, JAX, PyTorch or dqlab. Each call receives its
+    own copy of x, a float64 NumPy array of shape (dim,). It may return an array, a tensor or a sparse matrix; a
+    gradient may also be a row or a column. Once an iterate is not finite, the result is NaN without a call.
+
+    Parameters
+    ----------
+    value, gradient : callable, or list of K callables
+        ``value(x)`` and ``gradient(x)``: of f, or of f_k for each worker k.
+    dim : int
+        The length of x.
+    L, mu : float or list of K floats, optional
+        The smoothness and strong convexity constants: one number for f, or those of every f_k. Only defaults that
+        come from a theorem need them; `worker_smoothness` needs L as a list.
+    minimiser : array, shape (dim,), optional
+        The minimiser of f. Without it, runs record NaN distances.
+    stochastic_gradient : callable, or list of K callables, optional
+        ``stochastic_gradient(x, size, rng)`` returns an unbiased estimate of the gradient from a minibatch of
+        `size` >= 1 samples, drawn with the numpy.random.Generator `rng`. Methods that sample call it; by default
+        they get the exact gradient.
+    weights : list of K positive floats, optional
+        w_k, normalised to sum to 1; equal by default. Worker k then holds K w_k f_k, so that the plain mean over
+        workers, which every method takes, is f.
+
+    Returns
+    -------
+    problem
+        With attributes `dim`, `workers` (also called `nodes`), `L` and `mu` (NaN if unknown), and `minimiser` (empty
+        if unknown).
+
+    See Also
+    --------
+    split_rows : Split a data set over workers.
+    dqlab.problem : A compiled objective, which is faster if a gradient takes only microseconds.
+
+    Examples
+    --------
+    Least squares over three workers, with EF21 and top-2 messages:
+
+    >>> import numpy as np
+    >>> import dqlab as dq
+    >>> A = np.random.default_rng(0).standard_normal((50, 4))
+    >>> b = A @ [1.0, 2.0, 3.0, 4.0]
+    >>> parts = dq.problems.split_rows(len(b), workers=3)
+    >>> values = [lambda x, r=r: np.mean((A[r] @ x - b[r]) ** 2) / 2 for r in parts]
+    >>> gradients = [lambda x, r=r: A[r].T @ (A[r] @ x - b[r]) / len(r) for r in parts]
+    >>> problem = dq.problems.from_functions(values, gradients, dim=4, weights=[len(r) for r in parts])
+    >>> run = dq.run(dq.algorithms.EF21(0.2), problem, dq.quantizers.TopK(2, dim=4), steps=200)
+    >>> run.final.round(3)
+    array([1., 2., 3., 4.])
+    """
+    dim = _checks.integer(dim, "dim", 1)
+    values = _check_functions(value, "value", ("x",))
+    count = len(values)
+    gradients = _check_functions(gradient, "gradient", ("x",), count)
+    stochastic: tuple[Function, ...] = ()
+    if stochastic_gradient is not None:
+        stochastic = _check_functions(stochastic_gradient, "stochastic_gradient", ("x", "size", "rng"), count)
+    scales = _normalise_weights(weights, count)
+    (smooth, worker_L), (convex, _) = _combine_constants(L, "L", scales), _combine_constants(mu, "mu", scales)
+    if convex > smooth:
+        raise ValueError(f"mu: expected at most L = {smooth}, got {convex}")
+    known = np.empty(0) if minimiser is None else _checks.vector(minimiser, "minimiser", dim).astype(np.float64)
+    return FunctionProblem(values, gradients, stochastic, scales, dim, count, smooth, convex, worker_L, known)
+
+
+def _label(name: str, k: int, count: int) -> str:
+    return name if count == 1 else f"{name} of worker {k}"
+
+
+def _check_functions(given: Any, name: str, arguments: tuple[str, ...], count: int = 0) -> tuple[Function, ...]:
+    """Return one function per worker; `count` is the number of workers, if it is known already."""
+    call = f"{name}({', '.join(arguments)})"
+    functions = tuple(given) if isinstance(given, (list, tuple)) else (given,)
+    if not functions:
+        raise ValueError(f"{name}: expected a function {call}, or a list with one per worker, got an empty list")
+    for k, function in enumerate(functions):
+        label = _label(name, k, len(functions))
+        if not callable(function):
+            raise TypeError(
+                f"{label}: expected a function {call}, or a list with one per worker, got {type(function).__name__}"
+            )
+        if not _accepts(function, arguments):
+            raise TypeError(f"{label}: expected a function {call}, got one of {inspect.signature(function)}")
+    if count and len(functions) != count:
+        raise ValueError(f"{name}: expected as many functions as in value, {count}, got {len(functions)}")
+    return functions
+
+
+def _accepts(function: Function, arguments: tuple[str, ...]) -> bool:
+    try:
+        # A decorator may supply arguments itself, so the signature of what it wraps says nothing.
+        signature = inspect.signature(function, follow_wrapped=False)
+    except (TypeError, ValueError):  # many built-in functions have no signature
+        return True
+    try:
+        signature.bind(*arguments)
+    except TypeError:
+        return False
+    return True
+
+
+def _normalise_weights(weights: Any, count: int) -> np.ndarray:
+    """Return K w_k, whose mean is 1."""
+    if weights is None:
+        return np.ones(count)
+    weights = _checks.vector(weights, "weights", count).astype(np.float64)
+    if weights.min() <= 0:
+        raise ValueError(f"weights: expected positive numbers, got {weights.min()} for worker {weights.argmin()}")
+    return weights / weights.mean()
+
+
+def _combine_constants(given: Any, name: str, scales: np.ndarray) -> tuple[float, np.ndarray]:
+    """Return L or mu of f, and of every worker's K w_k f_k; NaN where unknown."""
+    unknown = np.full(scales.size, np.nan)
+    if given is None:
+        return math.nan, unknown
+    if np.ndim(given) == 0:
+        constant = _checks.positive(given, name, zero=name == "mu")
+        return constant, np.array([constant]) if scales.size == 1 else unknown
+    each = _checks.vector(given, name, scales.size).tolist()
+    scaled = scales * [_checks.positive(constant, name, zero=name == "mu") for constant in each]
+    return float(scaled.mean()), scaled

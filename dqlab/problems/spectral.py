@@ -1,0 +1,23 @@
+"""The squared spectral norm of a dense or sparse matrix."""
+
+from typing import Any
+
+import numpy as np
+
+DENSE = 500  # up to this order the Gram matrix is formed, and all its eigenvalues are computed
+
+
+def compute_squared_norm(A: Any) -> float:
+    """Return the largest eigenvalue of A^T A. A sparse matrix is never made dense."""
+    from scipy.sparse.linalg import LinearOperator, eigsh
+
+    A = A.T if A.shape[0] < A.shape[1] else A
+    order = A.shape[1]
+    if order <= DENSE:
+        gram = A.T @ A
+        return float(np.linalg.eigvalsh(gram.toarray() if hasattr(gram, "toarray") else gram)[-1])
+    if A.max() == A.min() == 0:  # ARPACK fails on a zero matrix
+        return 0.0
+    gram = LinearOperator((order, order), matvec=lambda v: A.T @ (A @ v), dtype=np.float64)
+    start = np.random.default_rng(0).standard_normal(order)  # fixed, so that a step size is reproducible
+    return float(eigsh(gram, k=1, which="LA", v0=start, return_eigenvectors=False)[0])
