@@ -14,8 +14,11 @@ from . import quantizers as dqq
 from .algorithms._engine.entry_point import one_each, run, wire_of
 from .algorithms._engine.invoke import call_box
 from .algorithms._engine.method import first, loop, step
+from .algorithms._engine.replay import find_leak
 from .algorithms._engine.run import Trace
+from .algorithms.names import resolve_method
 from .bits import DecodeError, Message
+from .quantizers.verbs import tail
 from .streams import stream
 
 __all__ = ["Report", "Verdict", "check"]
@@ -69,6 +72,7 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
         An instance of a class with `dqlab.quantizer` or `dqlab.method`.
     problem, quantizer : optional
         The problem that a method runs on, and its quantizer. Least squares in 6 dimensions, and float32, unless given.
+        The contracts of a method are for runs with a server.
 
     Returns
     -------
@@ -103,6 +107,7 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
         raise TypeError(f"subject: expected a class with @dqlab.quantizer or @dqlab.method, got {subject!r}")
     held = problems.random_spectrum(10.0, stream(0, "problem"), n=6) if problem is None else problem
     over = dqq.Float32(held.dim) if quantizer is None else quantizer
+    subject, _ = resolve_method(subject, held, over, {})
     return report(subject, METHODS, (subject, held, over), (approach,))
 
 
@@ -150,7 +155,7 @@ def arrays(quantizer: Any) -> None:
             assert np.array_equal(u, before), f"encode changes its input {before} to {u}; work on a copy"
             assert np.asarray(codes).dtype.kind in "iu", f"encode returns {codes.dtype}; codes are integers"
             size, wanted = np.size(codes), dqq.length(quantizer)
-            assert size == wanted, f"encode returns {size} codes, and length says {wanted}"
+            assert size == wanted or tail.has(quantizer), f"encode returns {size} codes, and length says {wanted}"
             arrived = np.asarray(dqq.decode(quantizer, codes, scale))
             assert arrived.shape == u.shape, f"decode returns shape {arrived.shape}, expected {u.shape}"
             assert np.isfinite(arrived).all(), f"{u} at scale {scale:g} arrives as {arrived}"
@@ -163,6 +168,8 @@ def messages(quantizer: Any) -> None:
             codes = dqq.encode(quantizer, u, scale)
             message = dqq.pack(quantizer, codes)
             said = dqq.nbits(quantizer)
+            if tail.has(quantizer):
+                said -= (dqq.length(quantizer) - np.size(codes)) * tail(quantizer)[1]
             assert message.nbits == said, f"a message has {message.nbits} bits, and nbits says {said}"
             again = dqq.unpack(quantizer, Message.from_bytes(message.to_bytes(), message.nbits))
             assert np.array_equal(again, codes), f"codes {codes} are unpacked as {again}"
@@ -224,7 +231,7 @@ def damage(quantizer: Any) -> None:
         stray = message.words.copy()
         stray[-1] |= np.uint64(1 << 63)
         damaged["with a stray bit"] = Message(stray, size)
-    if 2**size > dqq.points(quantizer):
+    if 2**size > dqq.points(quantizer) and not tail.has(quantizer):
         ones = np.full_like(message.words, np.uint64(2**64 - 1))
         ones[-1] = np.uint64(last)
         damaged["that no encoder sends"] = Message(ones, size)
@@ -242,19 +249,32 @@ QUANTIZERS = (arrays, messages, arrival, scaling, single, randomness, damage)
 def length(quantizer: Any) -> str:
     """What a message costs."""
     size = dqq.nbits(quantizer)
+    if tail.has(quantizer):
+        sizes = [dqq.send(quantizer, u).nbits for u in inputs(quantizer)]
+        return f"{min(sizes)} to {max(sizes)} bits per message on test vectors; {size} at most."
     return f"{size} bits a message, {size / quantizer.dim:.3g} a coordinate."
 
 
 def mean(quantizer: Any) -> str:
-    """Whether the mean of many draws is the vector itself."""
-    *_, u = inputs(quantizer, 1, 0.9, seed=6)
+    """Whether the mean of many draws is the vector itself, for a dense, a sparse and a spiky one."""
+    *_, dense = inputs(quantizer, 1, 0.9, seed=6)
+    sparse, spiky = np.zeros(quantizer.dim), dense / 20
+    sparse[:2], spiky[0] = (0.8, 0.08)[: quantizer.dim], 0.8
+    for name, u in {"the": dense, "a sparse": sparse, "a spiky": spiky}.items():
+        if dqq.inside(quantizer, u) and (bias := measure_bias(quantizer, u)):
+            return f"Biased: the mean of {DRAWS} draws is off by {bias:.0%} of {name} vector's length."
+    return f"Unbiased, as far as {DRAWS} draws each of a dense, a sparse and a spiky vector tell."
+
+
+def measure_bias(quantizer: Any, u: np.ndarray) -> float:
+    """The relative error of the mean of many draws; 0 if chance explains it."""
     rng = stream(0, "draws")
     draws = np.array([dqq.quantize(quantizer, u, 1.0, rng, shared) for shared in range(DRAWS)])
     off, error = draws.mean(axis=0) - u, draws.std(axis=0) / np.sqrt(DRAWS)
-    share = np.linalg.norm(off) / np.linalg.norm(u)
-    if (np.abs(off) <= CHANCE * error + 1e-6 * np.abs(u).max()).all():
-        return f"Unbiased, as far as {DRAWS} draws of one vector tell."
-    return f"Biased: the mean of {DRAWS} draws is off by {share:.0%} of the vector's length."
+    rare = 15 * np.ptp(draws, axis=0).max() / DRAWS  # a rare outcome may be missing from the draws, and from `error`
+    if (np.abs(off) <= np.maximum(CHANCE * error, rare) + 1e-6 * np.abs(u).max()).all():
+        return 0.0
+    return float(np.linalg.norm(off) / np.linalg.norm(u))
 
 
 def history(method: Any, problem: Any, quantizer: Any, steps: int = 20, **options: Any) -> Any:
@@ -295,6 +315,13 @@ def counted(method: Any, problem: Any, quantizer: Any) -> None:
     assert bits > 0, "20 steps send no bit; what goes to the server passes through dqlab.transmit(wire, t, u)"
 
 
+def only_messages(method: Any, problem: Any, quantizer: Any) -> None:
+    """Its iterates depend on the workers only through their messages."""
+    one, other = (wire_of(one_each(quantizer, problem), None, 20, 0) for _ in range(2))
+    leak = find_leak(method, problem, (one, other))
+    assert not leak, leak
+
+
 def source(method: Any, problem: Any, quantizer: Any) -> None:
     """Compiled and in plain Python it makes the same run."""
     compiled = history(method, problem, quantizer).iterates
@@ -305,12 +332,15 @@ def source(method: Any, problem: Any, quantizer: Any) -> None:
     assert np.allclose(trace.iterates, compiled, rtol=1e-9, atol=1e-12), f"their iterates are up to {off:.2g} apart"
 
 
-METHODS = (start, numbers, again, beginning, counted, source)
+METHODS = (start, numbers, again, beginning, counted, only_messages, source)
 
 
 def approach(method: Any, problem: Any, quantizer: Any) -> str:
     """How near it comes."""
-    far = run(method, problem, quantizer, steps=300).distance
+    finished = run(method, problem, quantizer, steps=300)
+    far = finished.distance
+    if np.isnan(far[0]):
+        return f"300 steps take the loss from {finished.loss[0]:.3g} to {finished.loss[-1]:.3g}, over {quantizer}."
     left = far[-1] / far[0]
     said = "less than 1e-12" if left < 1e-12 else f"{left:.2g}"  # below is rounding, another on every processor
     return f"300 steps leave {said} of the first distance, over {quantizer}."

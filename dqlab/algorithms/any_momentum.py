@@ -18,7 +18,7 @@ from .. import _checks
 from ..problems import gradient
 from ._engine.execution import execute
 from ._engine.method import method, transmit
-from ._engine.run import algorithm, start
+from ._engine.run import algorithm, curvatures, start
 from .momentum import checked_momentum, ranges_along, refuse_other
 from .ranges import tmm_path
 
@@ -99,7 +99,7 @@ def dq_tmm(
     >>> bool(run.contraction_factor() < 0.8), bool((run.inputs[:99] <= run.ranges[:99]).all())
     (True, True)
     """
-    steps, x0, D = start(problem, quantizer, steps, x0, D)
+    steps, x0, D = start(problem, quantizer, steps, x0, D, ranges)
     method = DQFixedMomentum(*tmm_parameters(problem, stepsize, momentum, lookahead))
     if ranges is None or callable(ranges):
         refuse_other("the bound on its path", stepsize=stepsize, momentum=momentum, lookahead=lookahead)
@@ -192,8 +192,11 @@ def _all_three(stepsize, momentum, lookahead):
 
 def tmm_parameters(problem, stepsize=None, momentum=None, lookahead=None):
     """(alpha, beta, gamma), those of the triple momentum method unless they are given."""
-    s = 1 - math.sqrt(problem.mu / problem.L)
-    alpha = (1 + s) / problem.L if stepsize is None else _checks.positive(stepsize, "stepsize")
+    given = {"stepsize": stepsize, "momentum": momentum, "lookahead": lookahead}
+    missing = [name for name, value in given.items() if value is None]
+    L, mu = curvatures(problem, missing[0]) if missing else (1.0, 1.0)
+    s = 1 - math.sqrt(mu / L)
+    alpha = (1 + s) / L if stepsize is None else _checks.positive(stepsize, "stepsize")
     beta = s**2 / (2 - s) if momentum is None else checked_momentum(momentum)
     gamma = s**2 / ((1 + s) * (2 - s)) if lookahead is None else _checks.positive(lookahead, "lookahead", zero=True)
     return alpha, beta, gamma

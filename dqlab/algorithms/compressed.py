@@ -24,9 +24,9 @@ class DIANA(NamedTuple):
     Parameters
     ----------
     stepsize : float
-        eta; `dqlab.theory.compressed.diana` has one that is safe.
+        eta, or ``"theory"`` for that of `dqlab.theory.compressed.diana`.
     memory : float
-        alpha in (0, 1], how much of a message is remembered; 1 / (1 + omega) is safe.
+        alpha in (0, 1], how much of a message is remembered; 1 / (1 + omega) unless given.
 
     Examples
     --------
@@ -38,7 +38,7 @@ class DIANA(NamedTuple):
     """
 
     stepsize: float
-    memory: float
+    memory: float = "theory"  # type: ignore[assignment]  # dqlab.run puts the number in
 
     def first(self, problem, x0):
         return x0, np.zeros((workers(problem), x0.size))
@@ -63,7 +63,7 @@ class EF21(NamedTuple):
     Parameters
     ----------
     stepsize : float
-        eta; `dqlab.theory.compressed.ef21` has one that is safe.
+        eta, or ``"theory"`` for that of `dqlab.theory.compressed.ef21`.
     momentum : float
         gamma in [0, 1): the server's heavy ball, which the theory does not cover.
 
@@ -100,9 +100,9 @@ class MARINA(NamedTuple):
     Parameters
     ----------
     stepsize : float
-        eta; `dqlab.theory.compressed.marina` has one that is safe.
+        eta, or ``"theory"`` for that of `dqlab.theory.compressed.marina`.
     chance : float
-        p in (0, 1], how often gradients are sent as they are: 64 bits per coordinate.
+        p in (0, 1], how often gradients are sent as they are, at 64 bits per coordinate. For the default see `prescribe`.
 
     Examples
     --------
@@ -114,7 +114,7 @@ class MARINA(NamedTuple):
     """
 
     stepsize: float
-    chance: float
+    chance: float = "theory"  # type: ignore[assignment]
 
     def first(self, problem, x0):
         return x0, x0, np.zeros_like(x0)
@@ -126,7 +126,7 @@ class MARINA(NamedTuple):
         for k in range(K):
             slope = worker_gradient(problem, k, x)
             if exact:
-                g += transmit_exactly(wire, t, slope) / K
+                g += transmit_exactly(wire, t, slope, k) / K
             else:
                 g += transmit(wire, t, slope - worker_gradient(problem, k, before), k) / K
         return x - self.stepsize * g, x, g

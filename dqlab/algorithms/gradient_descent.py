@@ -12,7 +12,7 @@ from ..problems import gradient
 from ..quantizers import relative_radius
 from ._engine.execution import execute
 from ._engine.method import method, transmit
-from ._engine.run import algorithm, start, warn_unless
+from ._engine.run import algorithm, curvatures, start, warn_unless
 from .ranges import contraction, dq_gd_ranges, ef_gd_ranges, nq_gd_ranges
 
 
@@ -88,7 +88,8 @@ def gd(problem, *, steps=200, x0=None, stepsize=None, seed=0, record="loss", lin
 
     Parameters
     ----------
-    problem : a problem with L, mu and a minimiser
+    problem : a problem
+        With L and mu, unless a step size is given.
     steps : int
         T >= 1.
     x0 : array, shape (n,), optional
@@ -97,7 +98,7 @@ def gd(problem, *, steps=200, x0=None, stepsize=None, seed=0, record="loss", lin
         eta; 2 / (L + mu), equation (20), unless given.
     seed : int
         Ignored: the algorithm is deterministic.
-    record : {"loss", "iterates"} or a tuple of them
+    record : {"loss", "iterates", "slope"} or a tuple of them
         What to record beside the distances.
     link : dqlab.clock.Link, optional
         Bandwidths and latency, for `Run.seconds`.
@@ -141,7 +142,7 @@ def nq_gd(
     >>> int(run.bits[-1]), bool(run.outside.any())
     (3200, False)
     """
-    steps, x0, D = start(problem, quantizer, steps, x0, D)
+    steps, x0, D = start(problem, quantizer, steps, x0, D, ranges)
     stepsize = _one_stepsize(problem, stepsize)
     if ranges is None:
         rho = relative_radius(quantizer)
@@ -187,7 +188,7 @@ def dq_gd(
     >>> bool(run.contraction_factor() < 0.83), bool((run.inputs <= run.ranges).all())
     (True, True)
     """
-    steps, x0, D = start(problem, quantizer, steps, x0, D)
+    steps, x0, D = start(problem, quantizer, steps, x0, D, ranges)
     stepsize, stepsizes = _stepsizes(problem, stepsize, steps)
     if callable(ranges):
         ranges = ranges(problem, quantizer, D, stepsizes)
@@ -236,7 +237,7 @@ def ef_gd(
     >>> bool((run.inputs <= run.ranges).all())
     True
     """
-    steps, x0, D = start(problem, quantizer, steps, x0, D)
+    steps, x0, D = start(problem, quantizer, steps, x0, D, ranges)
     stepsize = _one_stepsize(problem, stepsize)
     if ranges is None:
         rho = relative_radius(quantizer)
@@ -260,4 +261,4 @@ def _stepsizes(problem, stepsize, steps):
 
 def _one_stepsize(problem, stepsize):
     """eta of equation (20), unless it is given."""
-    return 2 / (problem.L + problem.mu) if stepsize is None else _checks.positive(stepsize, "stepsize")
+    return 2 / sum(curvatures(problem, "stepsize")) if stepsize is None else _checks.positive(stepsize, "stepsize")

@@ -70,7 +70,7 @@ def dq_momentum(
     >>> round(dq.theory.lin.hb_contraction_factor(100.0), 2), bool(run.contraction_factor() < 0.9), bool(run.outside.any())
     (0.82, True, False)
     """
-    steps, x0, D = start(problem, quantizer, steps, x0, D)
+    steps, x0, D = start(problem, quantizer, steps, x0, D, ranges)
     parameters, path = _method(method, problem, D, steps)
     if ranges is None:
         if method is momentum.hb:

@@ -14,7 +14,7 @@ from ..problems import gradient
 from ..quantizers import relative_radius
 from ._engine.execution import execute
 from ._engine.method import method, transmit
-from ._engine.run import algorithm, start, warn_unless
+from ._engine.run import algorithm, curvatures, start, warn_unless
 from .ranges import agd_path, dq_momentum_ranges, hb_path
 
 
@@ -140,7 +140,7 @@ def dq_agd(
     >>> bool(run.contraction_factor() < 0.92), bool((run.inputs <= run.ranges).all())
     (True, True)
     """
-    steps, x0, D = start(problem, quantizer, steps, x0, D)
+    steps, x0, D = start(problem, quantizer, steps, x0, D, ranges)
     method = DQAGD(*own_parameters(dq_agd, problem, stepsize, momentum))
     if ranges is None or callable(ranges):
         refuse_other("(35)", stepsize=stepsize, momentum=momentum)
@@ -184,7 +184,7 @@ def dq_hb(
     >>> bool(run.contraction_factor() < 0.79), bool((run.inputs <= run.ranges).all())
     (True, True)
     """
-    steps, x0, D = start(problem, quantizer, steps, x0, D)
+    steps, x0, D = start(problem, quantizer, steps, x0, D, ranges)
     method = DQHB(*own_parameters(dq_hb, problem, stepsize, momentum))
     alpha = None if alpha is None else _checks.positive(alpha, "alpha", zero=True)
     if ranges is None or callable(ranges):
@@ -197,7 +197,9 @@ def dq_hb(
 
 def own_parameters(function, problem, stepsize=None, momentum=None):
     """(eta, gamma) by (31)-(32), or by (43)-(44) for heavy ball, unless they are given."""
-    L, mu = problem.L, problem.mu
+    if stepsize is not None and momentum is not None:
+        return _checks.positive(stepsize, "stepsize"), checked_momentum(momentum)
+    L, mu = curvatures(problem, "stepsize" if stepsize is None else "momentum")
     sigma = (math.sqrt(L) - math.sqrt(mu)) / (math.sqrt(L) + math.sqrt(mu))
     if function in (agd, dq_agd):
         eta, gamma = 1 / L, sigma

@@ -9,7 +9,7 @@ from ..problems import MeanOfProblems, worker_gradient, workers
 from ..quantizers import rate, relative_radius
 from ._engine.execution import execute, one_each
 from ._engine.method import method, transmit
-from ._engine.run import algorithm, start
+from ._engine.run import algorithm, curvatures, start
 from .compressed import EF21
 from .momentum import checked_momentum, refuse_other
 from .ranges import contraction, ef21_workers_ranges, nq_gd_workers_ranges
@@ -90,7 +90,7 @@ def nq_gd_workers(
     >>> int(run.bits[-1]), run.inputs.shape, bool(run.outside.any())
     (2800, (50, 2), False)
     """
-    quantizers, steps, x0, D, stepsize = _start(problem, quantizers, steps, x0, D, stepsize)
+    quantizers, steps, x0, D, stepsize = _start(problem, quantizers, steps, x0, D, stepsize, ranges)
     method = NQGDWorkers(stepsize, checked_momentum(momentum))
     if ranges is None:
         refuse_other("(66)", momentum=momentum or None)
@@ -134,7 +134,7 @@ def ef21_workers(
     >>> bool(naive.distance[-1] > 1e-3), bool(differences.distance[-1] < 1e-12)
     (True, True)
     """
-    quantizers, steps, x0, D, stepsize = _start(problem, quantizers, steps, x0, D, stepsize)
+    quantizers, steps, x0, D, stepsize = _start(problem, quantizers, steps, x0, D, stepsize, ranges)
     method = EF21(stepsize, checked_momentum(momentum))
     if ranges is None or callable(ranges):
         refuse_other("what is proved", momentum=momentum or None)
@@ -155,16 +155,20 @@ def ef21_workers(
 nq_gd_workers.workers = ef21_workers.workers = True
 
 
-def _start(problem, quantizers, steps, x0, D, stepsize):
+def _start(problem, quantizers, steps, x0, D, stepsize, ranges):
     """Checked (quantizers, steps, x0, D, stepsize), with their defaults."""
-    if not isinstance(problem, MeanOfProblems):
-        raise TypeError(f"problem: expected a MeanOfProblems, one problem a worker, got {type(problem).__name__}")
-    steps, x0, given = start(problem, None, steps, x0, D)
-    D = problem.reach(x0) if D is None else given
+    prescribed = ranges is None or callable(ranges)
+    if prescribed and not isinstance(problem, MeanOfProblems):
+        raise TypeError(
+            f"problem: expected a MeanOfProblems, one problem a worker, got {type(problem).__name__}; for other problems "
+            f"give ranges, or run the class dqlab.algorithms.EF21, which needs none"
+        )
+    steps, x0, given = start(problem, None, steps, x0, D, ranges)
+    D = problem.reach(x0) if D is None and prescribed else given
     quantizers = one_each(quantizers, problem, "quantizers")
     if not any(rate(q) > 0 for q in quantizers):
         raise ValueError("quantizers: expected a sum rate above 0, got 0: no worker says anything")
-    stepsize = 2 / (problem.L + problem.mu) if stepsize is None else _checks.positive(stepsize, "stepsize")
+    stepsize = 2 / sum(curvatures(problem, "stepsize")) if stepsize is None else _checks.positive(stepsize, "stepsize")
     return quantizers, steps, x0, D, stepsize
 
 

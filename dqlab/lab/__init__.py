@@ -119,7 +119,8 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
     **Clusters.** The sweep waits for the first Dask worker without a time limit, and uses workers that join later.
     Large arrays are sent to each worker once, and every running cell gets its own copy. If all workers are lost and
     none returns within five minutes, the remaining cells are reported as failed. To wait longer, as for a batch queue,
-    call ``dask.config.set({"dqlab.lost-workers-timeout": "12 hours"})``.
+    call ``dask.config.set({"dqlab.lost-workers-timeout": "12 hours"})``. Dask itself gives up on a worker that does
+    not restart within ``distributed.deploy.lost-worker-timeout``; on a slow cluster, raise that too.
 
     **Shared folders.** A store is locked against a second sweep on the same machine, except on Windows. Where the lock
     does not hold, as between NFS clients, identical sweeps can share a store but repeat each other's work. Give

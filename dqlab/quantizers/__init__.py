@@ -4,6 +4,7 @@ from .._aliases import import_moved
 from .ball import Ball
 from .codebook import Codebook
 from .coordinate_uniform import CoordinateUniform
+from .coordinate_uniform import CoordinateUniform as CUQ
 from .covering import (
     covering_efficiency,
     covering_radius,
@@ -24,6 +25,7 @@ from .identity import Identity
 from .in_turns import InTurns
 from .lattice import Lattice, Voronoi
 from .low_precision import LowPrecision
+from .low_precision import LowPrecision as QSGD
 from .masks import (
     decode_selected,
     encode_selected,
@@ -69,6 +71,7 @@ from .verbs import (
 __all__ = [
     "AGUQ",
     "Ball",
+    "CUQ",
     "Codebook",
     "CoordinateUniform",
     "DecimalGrid",
@@ -80,6 +83,7 @@ __all__ = [
     "Lattice",
     "LowPrecision",
     "Natural",
+    "QSGD",
     "RATQ",
     "RandK",
     "ScaledSign",

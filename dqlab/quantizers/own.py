@@ -6,13 +6,13 @@ import functools
 from typing import Any
 
 from .._jit._generic import Verb, register_methods
-from . import blocks, covering, domains, masks, moments, rows, ternary, verbs
+from . import blocks, covering, domains, framing, masks, moments, rows, ternary, verbs
 
 VERBS = tuple(
     item
     for module in (verbs, domains, covering, moments, rows, masks, blocks, ternary)
     for item in vars(module).values()
-    if isinstance(item, Verb) and item.__module__ == module.__name__
+    if isinstance(item, Verb) and item.__module__ == module.__name__ and item is not verbs.tail
 )
 
 
@@ -31,7 +31,15 @@ def quantizer(cls: type | None = None, *, compiled: bool = True) -> Any:
 
         - ``encode(self, u, scale, rng, shared)``: codes, an array of integers;
         - ``decode(self, codes, scale, shared)``: the vector that they stand for;
-        - ``alphabet(self)``: how many letters a code can be.
+        - ``alphabet(self)``: how many values a code can have.
+
+        Two more methods change the message:
+
+        - ``floats(self)``: how many floats travel beside the codes, at 32 bits each. `encode` then returns a pair
+          (codes, floats), of which the second is a number or an array; `decode` receives that pair, with an array.
+        - ``max_length(self)``: the largest number of codes, if their number varies. A message then has its count, in
+          ceil(log2(max_length + 1)) bits, and ceil(log2 alphabet) bits per code. Runs, budgets and the hook count the
+          length of every message; `dqlab.quantizers.nbits` is that of the longest.
     compiled : bool
         Whether numba compiles `encode` and `decode`. With False they may use all of Python, and runs take longer.
 
@@ -55,6 +63,23 @@ def quantizer(cls: type | None = None, *, compiled: bool = True) -> Any:
     >>> message = dq.quantizers.send(Signs(4), [0.3, -0.2, 0.6, -0.1])
     >>> message.nbits, dq.quantizers.receive(Signs(4), message)
     (4, array([ 0.5, -0.5,  0.5, -0.5]))
+
+    The indices of the large coordinates, however many there are, and their mean:
+
+    >>> @dq.quantizer(compiled=False)
+    ... class Peaks(NamedTuple):
+    ...     dim: int
+    ...     def encode(self, u, scale, rng, shared):
+    ...         large = np.flatnonzero(u >= u.max() / 2)
+    ...         return large, u[large].mean()
+    ...     def decode(self, codes, scale, shared):
+    ...         large, mean = codes
+    ...         return mean * np.isin(np.arange(self.dim), large)
+    ...     def alphabet(self): return self.dim
+    ...     def max_length(self): return self.dim
+    ...     def floats(self): return 1
+    >>> [dq.quantizers.send(Peaks(4), u).nbits for u in ([9.0, 0, 0, 0], [9.0, 7, 8, 0])]
+    [37, 41]
     """
     if cls is None:
         return functools.partial(quantizer, compiled=compiled)
@@ -63,4 +88,7 @@ def quantizer(cls: type | None = None, *, compiled: bool = True) -> Any:
             raise TypeError(
                 f"quantizer: {cls.__name__} has no {name}; expected a NamedTuple with dim, encode and decode"
             )
-    return register_methods(cls, VERBS, compiled)
+    register_methods(cls, VERBS, compiled)
+    if framing.needs_framing(cls):
+        framing.register_framing(cls, compiled)
+    return cls

@@ -13,7 +13,7 @@ from .norms import NORMS, longest_sent, nearest_single
 from .own import quantizer
 from .single_precision import Float32
 from .subsets import sample
-from .top_k import checked_share
+from .top_k import accept_k, checked_share
 from .verbs import unpack_sections
 
 _Fields = namedtuple("_Fields", "kept dim")
@@ -26,7 +26,7 @@ class RandK(_Fields):
     Parameters
     ----------
     kept : int
-        k, from 1 to d.
+        k, from 1 to d; also as ``k=``.
     dim : int
         d coordinates.
 
@@ -45,6 +45,7 @@ class RandK(_Fields):
 
     __slots__ = ()
 
+    @accept_k
     def __new__(cls, kept, dim):
         return super().__new__(cls, *checked_share(kept, dim))
 

@@ -1,5 +1,6 @@
 """The k largest coordinates: their places by rank, and a float32 for each. Biased."""
 
+import functools
 import math
 from collections import namedtuple
 
@@ -33,6 +34,16 @@ SAMPLE = 1 << 13  # coordinates of a sample, or up to twice as many
 _Fields = namedtuple("_Fields", "kept dim")
 
 
+def accept_k(new):
+    """Decorator of ``__new__``: ``k=``, the field's name, may stand for ``kept=``."""
+
+    @functools.wraps(new)
+    def build(cls, *arguments, **options):
+        return new(cls, *arguments, **({"kept": options.pop("k")} if "k" in options else {}), **options)
+
+    return build
+
+
 @quantizer
 class TopK(_Fields):
     """The k coordinates of largest magnitude, as float32; the receiver reads 0 for the others. log2 C(d, k) + 32 k bits.
@@ -40,7 +51,7 @@ class TopK(_Fields):
     Parameters
     ----------
     kept : int
-        k, from 1 to d. Of equal magnitudes the first are sent.
+        k, from 1 to d; also as ``k=``. Of equal magnitudes the first are sent.
     dim : int
         d coordinates.
 
@@ -62,6 +73,7 @@ class TopK(_Fields):
 
     __slots__ = ()
 
+    @accept_k
     def __new__(cls, kept, dim):
         return super().__new__(cls, *checked_share(kept, dim))
 

@@ -19,6 +19,11 @@ from ..bits.radix import radix_message
 from .domains import PRECISIONS, checked_randomness, excess, inside, is_plain_vector, refuse_out, scale_for, slack
 from .same_draw import may_repeat, warn_of_same_draw
 
+HOW_TO_DECLARE = (
+    "Declare what encode returns, by methods of its class: alphabet(self) is the number of values of a code; length(self) "
+    "the number of codes, or max_length(self) if that varies; and with floats(self), a number, encode returns a pair "
+    "(codes, floats). An encoder must clip inputs that lie outside its domain"
+)
 SLACKS = {kind.type: plain(slack)(kind.type(1)) for kind in PRECISIONS}
 
 
@@ -58,7 +63,14 @@ def encode(quantizer, u, scale=1.0, rng=None, shared=0, *, outside="raise"):
     """
     _check_draw(quantizer, u, scale, rng, shared, outside)
     u, scale, rng = prepare(quantizer, u, scale, rng, outside)
-    return encode.kernel(quantizer)(quantizer, u, scale, rng, shared)
+    return _one_array(encode.kernel(quantizer)(quantizer, u, scale, rng, shared))
+
+
+def _one_array(codes):
+    """`codes`, unless they are a pair that the class has not declared."""
+    if type(codes) is tuple and any(np.ndim(part) for part in codes):
+        raise ValueError(f"codes: expected one array, got a tuple. {HOW_TO_DECLARE}")
+    return codes
 
 
 def _check_draw(quantizer, u, scale, rng, shared, outside):
@@ -118,7 +130,16 @@ def decode(quantizer, codes, scale=1.0, shared=0):
 def check_sent(quantizer, codes):
     """`codes` as an array, if an encoder can have sent them."""
     codes = np.asarray(_checks.unmasked(codes, "codes"))
-    if alphabet.has(quantizer):
+    if tail.has(quantizer):
+        codes, most = check_codes(codes, int(alphabet(quantizer))), length(quantizer)
+        if not most - tail(quantizer)[0] <= codes.size <= most:
+            given = codes.size - most + tail(quantizer)[0]
+            raise ValueError(f"codes: expected at most max_length = {tail(quantizer)[0]}, got {given}")
+    elif alphabet.has(quantizer):
+        if codes.dtype.kind == "f" and codes.size and not _is_tested(quantizer):
+            raise ValueError(f"codes: expected integers, got {codes.dtype}. {HOW_TO_DECLARE}")
+        if codes.shape != (length(quantizer),) and not _is_tested(quantizer):
+            raise ValueError(f"codes: expected shape ({length(quantizer)},), got {codes.shape}. {HOW_TO_DECLARE}")
         check_codes(codes, int(alphabet(quantizer)), length(quantizer))
     if not possible(quantizer, codes):
         raise ValueError(f"codes: no encoder of {quantizer} sends these")
@@ -176,6 +197,12 @@ def _all_sections(quantizer):
     if sections.kernel(quantizer) is _one_section:
         return quantizer.dim
     return sum(count for count, _ in sections(quantizer))
+
+
+@generic(compiled=False)
+def tail(quantizer):
+    """Of a class with ``max_length``: the largest number of codes at the end of a message, and the bits of each."""
+    return tail.kernel(quantizer)(quantizer)
 
 
 @generic(compiled=False)
@@ -259,7 +286,7 @@ def possible_codes(quantizer, codes):
 
 @generic(compiled=False)
 def nbits(quantizer):
-    """Length in bits of every message of a fixed-length quantizer, known before any data.
+    """Length in bits of every message, known before any data; of the longest, if the class has ``max_length``.
 
     Examples
     --------
@@ -297,7 +324,7 @@ def quantize(quantizer, u, scale=1.0, rng=None, shared=0, *, outside="raise"):
     u, scale, rng = prepare(quantizer, u, scale, rng, outside)
     codes = encode.kernel(quantizer)(quantizer, u, scale, rng, shared)
     if not _is_tested(quantizer):
-        codes = check_sent(quantizer, codes)
+        codes = check_sent(quantizer, _one_array(codes))
     return decode.kernel(quantizer)(quantizer, codes, scale, shared)
 
 

@@ -59,7 +59,7 @@ RUNS = {
 @pytest.mark.parametrize("family", RUNS)
 @pytest.mark.parametrize("fault", MISFITS)
 def test_codes_that_do_not_fit_are_refused(family, fault):
-    with pytest.raises(ValueError, match=f"quantizer: Mine.*{fault}.*sections"):
+    with pytest.raises(ValueError, match=f"quantizer: Mine.*{fault}.*max_length"):
         RUNS[family](MISFITS[fault]())
 
 

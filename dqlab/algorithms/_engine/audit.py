@@ -16,19 +16,14 @@ from numba.extending import overload
 
 from ... import _checks
 from ..._jit._arrays import copy_to
-from ..._jit._generic import given_name, jit
+from ..._jit._generic import generic, given_name, jit
 from ...quantizers import alphabet, decode, encode, nbits, overflows, pack, quantize, sections, send
+from ...quantizers.verbs import HOW_TO_DECLARE, tail
 from ...streams import stream
 
 DIVERGED = 1e30  # beyond it encoders overflow; a run that gets there has lost, whatever its bits
 SAMPLES = 24  # messages 1, 2, 4, 8, ... of a class with its own `pack` are really packed
-SENT, FAILED, SIZE, INDEX, VALUE = range(5)
-HOW_TO_DECLARE = (
-    "Declare what encode returns: alphabet(self) is the number of values of a code, length(self) the number of codes, "
-    "and sections(self) gives (count, alphabet) for codes of several kinds. A float travels as one code with alphabet "
-    "2**32: np.array([x], np.float32).view(np.uint32). Pad a message of variable length to its longest, and "
-    "clip inputs that lie outside the domain"
-)
+SENT, FAILED, SIZE, INDEX, VALUE, ALL = range(6)
 
 
 class MisfitError(ValueError):
@@ -45,6 +40,10 @@ class Audited(NamedTuple):
     log: np.ndarray  # messages so far, and what was wrong with the last
     samples: np.ndarray  # rows of (u, scale); none unless the class packs its messages itself
     keys: np.ndarray  # `shared` of these rows
+    longest: int  # nbits
+    spare: int  # how many codes the last section may lack, if the length varies
+    width: int  # the bits that each of them saves
+    sizes: np.ndarray  # the bits of the latest messages, as a ring
 
 
 @overflows.register(Audited)
@@ -55,10 +54,30 @@ def _overflows(audited: Audited, u: Any, scale: Any) -> Any:
 @quantize.register(Audited)
 def _quantize(audited: Audited, u: Any, scale: Any, rng: Any, shared: Any) -> Any:
     codes = encode(audited.quantizer, u, scale, rng, shared)
+    vector = as_vector(codes)
+    lacking = min(max(audited.ends[-1] - vector.size, 0), audited.spare) if audited.spare else 0
+    audited.sizes[int(audited.log[ALL]) % audited.sizes.size] = audited.longest - audited.width * lacking
+    audited.log[ALL] += 1
     if is_moderate(u) and 1 / DIVERGED**8 < scale < DIVERGED:
-        check_codes(as_vector(codes), audited.ends, audited.largest, audited.log)
+        check_codes(vector, lacking, audited.ends, audited.largest, audited.log)
         keep_sample(u, scale, shared, audited.log, audited.samples, audited.keys)
     return decode(audited.quantizer, codes, scale, shared)
+
+
+@generic(inner=True)
+def last_bits(quantizer, declared):
+    """The length of the message that a quantizer sent last; `declared` is its nbits."""
+    return last_bits.kernel(quantizer)(quantizer, declared)
+
+
+@last_bits.register(object)
+def _declared(quantizer, declared):
+    return declared
+
+
+@last_bits.register(Audited)
+def _recorded(audited, declared):
+    return audited.sizes[(int(audited.log[ALL]) - 1) % audited.sizes.size]
 
 
 def as_vector(codes: Any) -> np.ndarray:
@@ -91,11 +110,11 @@ def is_moderate(u: Any) -> bool:
 
 
 @jit
-def check_codes(codes: Any, ends: Any, largest: Any, log: Any) -> None:
+def check_codes(codes: Any, lacking: int, ends: Any, largest: Any, log: Any) -> None:
     """Raise `MisfitError`, with the details in `log`, unless the codes fit the sections."""
     if ends.size == 0:
         return
-    index = find_misfit(codes, ends, largest) if codes.size == ends[-1] else 0
+    index = find_misfit(codes, ends, largest) if codes.size + lacking == ends[-1] else 0
     if index >= 0:
         log[FAILED], log[SIZE], log[INDEX] = 1.0, codes.size, index
         log[VALUE] = codes[index] if codes.size else 0.0
@@ -107,7 +126,7 @@ def find_misfit(codes: Any, ends: Any, largest: Any) -> int:
     """The index of the first code that is no integer in the range of its section, or -1."""
     start = 0
     for section in range(ends.size):
-        for i in range(start, ends[section]):
+        for i in range(start, min(ends[section], codes.size)):
             number = np.float64(codes[i])
             if not (0 <= number <= 2.0**64 and number == np.floor(number) and np.uint64(codes[i]) <= largest[section]):
                 return i
@@ -133,10 +152,13 @@ def is_foreign(quantizer: Any) -> bool:
 
 
 @contextlib.contextmanager
-def audit(*quantizers: Any) -> Iterator[tuple[Any, ...]]:
-    """Yield the quantizers, users' own wrapped in `Audited`; ValueError if a message in the block was miscounted."""
+def audit(*quantizers: Any, messages: int = 1) -> Iterator[tuple[Any, ...]]:
+    """Yield the quantizers, users' own wrapped in `Audited`; ValueError if a message in the block was miscounted.
+
+    Each keeps the lengths of its last `messages` messages.
+    """
     distinct = {id(q): q for q in quantizers}
-    wrapped = {key: wrap(q) for key, q in distinct.items() if is_foreign(q)}
+    wrapped = {key: wrap(q, messages) for key, q in distinct.items() if is_foreign(q)}
     try:
         yield tuple(wrapped.get(id(q), q) for q in quantizers) if wrapped else quantizers
     except MisfitError:
@@ -148,10 +170,12 @@ def audit(*quantizers: Any) -> Iterator[tuple[Any, ...]]:
         check_lengths(one)
 
 
-def wrap(quantizer: Any) -> Audited:
+def wrap(quantizer: Any, messages: int) -> Audited:
     """A quantizer with its declared sections and an empty log."""
     parts = list_sections(quantizer)
     rows = SAMPLES if any(verb.class_of(quantizer) is not object for verb in (pack, send, nbits)) else 0
+    spare, width = tail(quantizer) if tail.has(quantizer) else (0, 0)
+    rows = 0 if spare else rows
     if not parts and pack.class_of(quantizer) is object:
         rows = 0
         _checks.warn(
@@ -163,9 +187,13 @@ def wrap(quantizer: Any) -> Audited:
         int(quantizer.dim),
         np.cumsum([count for count, _ in parts], dtype=np.int64),
         np.array([min(size, 2**64) - 1 for _, size in parts], np.uint64),
-        np.zeros(5),
+        np.zeros(6),
         np.zeros((rows, quantizer.dim + 1)),
         np.zeros(rows, np.int64),
+        int(nbits(quantizer)),
+        spare,
+        width,
+        np.zeros(messages, np.int64),
     )
 
 
@@ -182,7 +210,9 @@ def describe_misfit(audited: Audited) -> str:
     size, index, value = int(audited.log[SIZE]), int(audited.log[INDEX]), audited.log[VALUE]
     if size == 1 and np.isnan(value):
         found = "something other than one array of integers"
-    elif size != audited.ends[-1]:
+    elif audited.spare and size > audited.ends[-1]:
+        found = f"{size - audited.ends[-1] + audited.spare} codes where its max_length is {audited.spare}"
+    elif size != audited.ends[-1] and not audited.spare:
         found = f"{size} codes where its length is {audited.ends[-1]}"
     else:
         largest = audited.largest[np.searchsorted(audited.ends, index, side="right")]

@@ -10,12 +10,13 @@ from ... import _checks
 from ..._jit._arrays import copy_to
 from ..._jit._generic import given_name
 from ...problems import conjugate, value
+from ...problems.minimiser import distance_to_minimiser
 from ...problems.oracles import checked_point
 from ...quantizers import Identity, domain, second_moment_bound, stretch
 from ...streams import stream
 from .execution import run_over
 from .method import record
-from .run import Run, distance, row_of
+from .run import Run, row_of
 from .wire import empty_wire, fresh_keys
 
 ATTRIBUTES = ("dim", "p", "bound", "domain", "minimum", "minimiser", "surely")
@@ -87,7 +88,7 @@ def _record(trace, oracle, t, state):
     x, average = state  # x_t, and the mean of those before it
     k = row_of(t, trace.recorded)
     if k >= 0:
-        trace.distance[k] = distance(average, oracle.minimiser) if oracle.minimiser.size == x.size else np.nan
+        trace.distance[k] = distance_to_minimiser(oracle, average)
         trace.loss[k] = value(oracle, average)
         copy_to(average, trace.average)
         copy_to(x, trace.final)

@@ -1,5 +1,6 @@
 """What methods of many nodes share: checked arguments, the wire between the nodes, the clock's rounds, bits and seconds."""
 
+import dataclasses
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -11,6 +12,7 @@ from ...networks import Mixing
 from ...networks.mixing import checked_mixing
 from ...problems import gradient, sample_gradient, sample_gradients, value
 from ...quantizers import Identity, decode, encode, inside, nbits, overflows, quantize, quantize_rows
+from ...quantizers.verbs import tail
 from ...streams import stream
 from .arguments import (
     check_flags,
@@ -23,6 +25,7 @@ from .arguments import (
 from .audit import audit
 from .averaged import recorded_steps
 from .decentralised_run import DecentralisedRun, NodesTrace
+from .execution import accumulate, count_workers
 from .invoke import call_box
 from .method import loop
 
@@ -98,7 +101,7 @@ def begin(
 
 def checked_nodes(problem, mixing, quantizer):
     """The quantizer, once problem, mixing matrix and quantizer are of one size; None stands for 64 bits per coordinate."""
-    check_problem(problem, "a decentralised problem", ("nodes", "dim", "minimiser"), "DecentralisedQuadratics")
+    check_problem(problem, "a decentralised problem", ("nodes", "dim"), "DecentralisedQuadratics")
     if checked_mixing(mixing).nodes != problem.nodes:
         raise ValueError(
             f"mixing: expected {problem.nodes} nodes, as the problem has, got {mixing.nodes}; "
@@ -110,8 +113,8 @@ def checked_nodes(problem, mixing, quantizer):
 def checked_start(problem, x0):
     """X_0: zeros, one start for all nodes, or one per node."""
     if np.ndim(x0) != 2:
-        return np.tile(checked_point(x0, "x0", problem), (problem.nodes, 1))
-    X0, shape = _checks.matrix(x0, "x0"), (problem.nodes, problem.dim)
+        return np.tile(checked_point(x0, "x0", problem), (count_workers(problem), 1))
+    X0, shape = _checks.matrix(x0, "x0"), (count_workers(problem), problem.dim)
     if X0.shape != shape:
         raise ValueError(f"x0: expected shape {shape}, a row a node, or ({problem.dim},) for all, got {X0.shape}")
     return in_precision(X0, x0, problem)
@@ -159,7 +162,16 @@ def run_rounds(function, method, setting, **sizes) -> DecentralisedRun:
             )
         talk = link.seconds(a_message, degree=int(mixing.degrees.max()), digits=digits)
     seconds, sent = np.concatenate([[0.0], np.cumsum(setting.compute + talk)])[at], at * a_message
-    return run_nodes(function, method, setting, seconds, mixing.nodes * sent, int(mixing.degrees.sum()) * sent, **sizes)
+    run = run_nodes(function, method, setting, seconds, mixing.nodes * sent, int(mixing.degrees.sum()) * sent, **sizes)
+    return run if run.lengths is None else recount(run, setting)
+
+
+def recount(run, setting):
+    """The run with the bits and seconds of its real messages, whose lengths vary."""
+    degrees, link = setting.wire.mixing.degrees, setting.link
+    talk = [0.0 if link is None else link.seconds(int(size), int(degrees.max())) for size in run.lengths.max(axis=1)]
+    each = {"seconds": setting.compute + talk, "bits_up": run.lengths.sum(axis=1), "bits_links": run.lengths @ degrees}
+    return dataclasses.replace(run, **{name: accumulate(values)[run.recorded] for name, values in each.items()})
 
 
 def run_nodes(
@@ -168,13 +180,15 @@ def run_nodes(
     """Run a method, and gather its run."""
     problem, wire, X0, trace = setting[:4]
     compiled = is_compiled(problem, wire.quantizer)
-    with audit(wire.quantizer) as (quantizer,):
+    varies, steps = tail.has(wire.quantizer), int(trace.recorded[-1])
+    with audit(wire.quantizer, messages=steps * len(X0) if varies else 1) as (quantizer,):
         used = wire._replace(quantizer=quantizer)
-        call_box(loop, compiled, method, problem, int(trace.recorded[-1]), X0, used, trace, name=function.label)
+        call_box(loop, compiled, method, problem, steps, X0, used, trace, name=function.label)
     return DecentralisedRun(
         function.label, trace.recorded, *trace.histories, trace.slope, seconds, bits_up, bits_links,
         average=trace.final.mean(axis=0), final=trace.final, models=trace.models if trace.models.size else None,
         outside=wire.outside, batches=wire.batches, stepsize=stepsize, epsilon=epsilon, seed=setting.seed,
+        lengths=quantizer.sizes.reshape(steps, -1) if varies else None,
     )  # fmt: skip
 
 

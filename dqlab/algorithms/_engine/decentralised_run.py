@@ -8,6 +8,7 @@ import numpy as np
 from ..._jit._arrays import copy_rows
 from ..._jit._generic import jit
 from ...problems import gradient, value
+from ...problems.minimiser import read_minimiser
 from .method import record
 from .recorded import Recorded
 from .run import row_of
@@ -55,6 +56,8 @@ class DecentralisedRun(Recorded):
     stepsize, epsilon : float
         alpha, and epsilon (of gossip with memory: gamma); NaN where there is none.
     seed : int
+    lengths : array of int, shape (T, n), or None
+        The bits of every message, where a function of `dqlab.algorithms` ran with a quantizer of variable length.
 
     Examples
     --------
@@ -83,6 +86,7 @@ class DecentralisedRun(Recorded):
     stepsize: float
     epsilon: float
     seed: int
+    lengths: np.ndarray | None = None
 
     @property
     def bits(self):
@@ -125,10 +129,11 @@ def _record(trace, problem, t, state):
         return
     average = mean_of_rows(X)
     point = average.astype(X.dtype)  # a problem computes in the precision of its models
-    known = problem.minimiser.size > 0
+    minimiser = read_minimiser(problem)
+    known = minimiser.size > 0
     trace.histories[LOSS, k] = value(problem, point)
-    trace.histories[DISTANCE, k] = np.sqrt(squared_distance(average, problem.minimiser)) if known else np.nan
-    trace.histories[ERROR, k] = spread_around(X, problem.minimiser) if known else np.nan
+    trace.histories[DISTANCE, k] = np.sqrt(squared_distance(average, minimiser)) if known else np.nan
+    trace.histories[ERROR, k] = spread_around(X, minimiser) if known else np.nan
     trace.histories[CONSENSUS, k] = spread_around(X, average)
     if trace.slope.size > 0:
         g = gradient(problem, point)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 import inspect
 from collections.abc import Callable
 from types import SimpleNamespace
@@ -11,18 +10,20 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from ... import _checks
-from ..._jit._generic import given_name
-from ...clock import Link
+from ..._jit._generic import given_name, plain
 from ...quantizers import Float32, Identity, nbits
 from ...streams import stream
+from ..names import resolve_method
+from .arguments import checked_quantizer
 from .budget import check_budget, spend_budget
-from .execution import one_each, run_over
+from .execution import accumulate, one_each, run_over
+from .graph_runs import run_on_graph
 from .method import first, step
-from .run import ALGORITHMS, Run, Trace, checked_ranges
-from .sparse_setting import count_uplink
-from .wire import Wire, empty_wire, encoders_of, fresh_keys, turns
+from .run import ALGORITHMS, Run, Trace, check_dimension, checked_ranges  # noqa: F401  (ALGORITHMS was released here)
+from .wire import OUTSIDE, Wire, empty_wire, encoders_of, fresh_keys, turns
 
 QUANTIZER = ("quantizer", "quantizers", "uplink")  # what functions of dqlab.algorithms call it
+OF_CLASSES = ("x0", "ranges", "record", "link", "downlink", "mixing")
 SCHEDULES = ("ranges", "stepsize")  # options that may have an entry per step
 
 
@@ -41,7 +42,8 @@ def run(
     Parameters
     ----------
     method : method, function or str
-        An instance of a class with `dqlab.method`; or a function of `dqlab.algorithms`, or its name, such as ``"dq_gd"``.
+        An instance of a class with `dqlab.method`, a function of `dqlab.algorithms`, or the name of any method of the
+        library, such as ``"dq_gd"`` or ``"EF21"``. A class or its name takes its fields from `options`.
     problem : problem
         What is minimised. Where several workers hold it, each may send a message in every step.
     quantizer : quantizer, or a sequence of them, optional
@@ -54,12 +56,15 @@ def run(
     seed : int
         Encoders, samples and shared keys draw from streams of their own: runs with one seed are paired.
     **options
-        For a function of `dqlab.algorithms`, its other arguments. For a class with `dqlab.method`:
+        ``stepsize="theory"`` stands for `dqlab.algorithms.prescribe`. A function takes its other arguments here. For a class with `dqlab.method`:
 
         - ``x0``, the starting point, 0 unless given;
         - ``ranges``, r_t for every step, shape (steps,) or (steps, workers): a quantizer of the unit ball covers a ball of this radius;
-        - ``record``, ``"loss"``, ``"iterates"`` or both, beside the distances;
-        - ``link``, a `dqlab.clock.Link` for the seconds that bits take.
+        - ``record``, any of ``"loss"``, ``"iterates"`` and ``"slope"`` (the squared gradient norm), beside the distances;
+        - ``link``, a `dqlab.clock.Link` for the seconds that bits take;
+        - ``downlink``, the quantizer of `dqlab.broadcast`;
+        - ``mixing``, a `dqlab.networks.Mixing`: workers are nodes of a graph, with a row of the iterate each (see
+          `dqlab.exchange`). The result is a `dqlab.algorithms.DecentralisedRun`, and ``link`` a `dqlab.clock.PeerLink`.
 
     Returns
     -------
@@ -86,8 +91,9 @@ def run(
     >>> run.steps, int(run.bits[-1])
     (31, 992)
     """
-    if isinstance(method, str):
-        method = ALGORITHMS[_checks.choice(method, "method", tuple(ALGORITHMS))]
+    if not isinstance(problem, np.ndarray):
+        check_dimension(problem)
+    method, options = resolve_method(method, problem, quantizer, options)
     steps = None if steps is None else _checks.integer(steps, "steps", 1)
     if inspect.isfunction(method):
         plan = plan_function(method, problem, quantizer, seed, options)
@@ -102,7 +108,7 @@ def run(
     guess = max(int(budget // max(plan.step_bits, 1)), 1)
     scheduled = count_scheduled(options)
     most = min((limit for limit in (steps, scheduled) if limit is not None), default=None)
-    finished = spend_budget(lambda T: plan.attempt(T, cut_schedules(options, T)), plan.count_bits, budget, guess, most)
+    finished = spend_budget(lambda T: plan.attempt(T, cut_schedules(options, T)), count_bits, budget, guess, most)
     if most is not None and most != steps and finished.bits_up[-1] / most * (most + 1) <= budget:
         _checks.warn(
             f"budget_bits: ranges or stepsize has entries for {most} steps only, so the run ends after "
@@ -115,7 +121,6 @@ class Plan(NamedTuple):
     """How to make a run of any length, and what it costs."""
 
     attempt: Callable[[int, dict[str, Any]], Any]  # the run of so many steps, with these options
-    count_bits: Callable[[Any], np.ndarray]  # a run's uplink bits after 0, 1, ... steps
     step_bits: int  # the cost of a step in which every worker sends one message
 
 
@@ -124,10 +129,31 @@ def plan_class(method: Any, problem: Any, quantizer: Any, seed: int) -> Plan:
     check_fields(method)
     quantizers = one_each(quantizer, problem)
 
-    def attempt(steps: int, options: dict[str, Any]) -> Run:
-        return run_own(method, problem, quantizers, steps, seed, **options)
+    def attempt(steps: int, options: dict[str, Any]) -> Any:
+        if unknown := [name for name in options if name not in OF_CLASSES]:
+            raise TypeError(
+                f"{unknown[0]}: a run of {given_name(type(method))} has no such option; expected one of "
+                f"{', '.join(OF_CLASSES)}. The method's own parameters are fields of its class"
+            )
+        try:
+            return run_own(method, problem, quantizers, steps, seed, **options)
+        except Exception as error:
+            explain_mixing(method, options.get("mixing"), len(quantizers), error)
+            raise
 
-    return Plan(attempt, count_evenly, sum(int(nbits(q)) for q in quantizers))
+    return Plan(attempt, sum(int(nbits(q)) for q in quantizers))
+
+
+def explain_mixing(method: Any, mixing: Any, nodes: int, error: Exception) -> None:
+    """Raise a clearer error if a run failed whose method and `mixing` do not seem to agree."""
+    name, mixes = given_name(type(method)), "mix" in plain(step.kernel(method)).__code__.co_names
+    if mixes and mixing is None:
+        ring = f"dqlab.networks.laplacian_weights(dqlab.networks.ring({nodes}))"
+        raise TypeError(f"mixing: {name} calls mix; give the graph, such as mixing={ring}") from error
+    if not mixes and mixing is not None:
+        raise TypeError(
+            f"mixing: {name} does not call dqlab.mix in its step, and failed on a graph: {error}"
+        ) from error
 
 
 def plan_function(function: Any, problem: Any, quantizer: Any, seed: int, options: dict[str, Any]) -> Plan:
@@ -139,21 +165,22 @@ def plan_function(function: Any, problem: Any, quantizer: Any, seed: int, option
             f"that compresses, such as 'dq_gd' or dqlab.algorithms.EF21"
         )
     given = {} if name is None or quantizer is None else {name: quantizer}
-    used, count = (options | given).get(name or "quantizer"), count_evenly
+    used = (options | given).get(name or "quantizer")
     if name == "uplink":
         used = Float32(problem.dim) if used is None else used
-        count = functools.partial(count_uplink, uplink=used, masked=options.get("select", "shared") is not None)
 
     def attempt(steps: int, options: dict[str, Any]) -> Any:
         return function(problem, steps=steps, seed=seed, **given, **options)
 
     # Gossip has no problem, only a row of numbers per node.
     sizes = SimpleNamespace(nodes=len(problem), dim=problem.shape[-1]) if isinstance(problem, np.ndarray) else problem
-    return Plan(attempt, count, sum(int(nbits(q)) for q in one_each(used, sizes)))
+    return Plan(attempt, sum(int(nbits(q)) for q in one_each(used, sizes)))
 
 
-def count_evenly(finished: Any) -> np.ndarray:
-    """A run's uplink bits after 0, 1, ... steps; between recorded steps all cost the same."""
+def count_bits(finished: Any) -> np.ndarray:
+    """A run's uplink bits after 0, 1, ... steps. Unless it has `lengths`, unrecorded steps all cost the same."""
+    if getattr(finished, "lengths", None) is not None:
+        return accumulate(finished.lengths.sum(axis=1))
     return np.interp(np.arange(finished.steps + 1), finished.recorded, finished.bits_up).round()
 
 
@@ -195,24 +222,44 @@ def run_own(
     x0: Any = None,
     ranges: Any = None,
     record: Any = "loss",
-    link: Link | None = None,
-) -> Run:
-    """Run a class with `dqlab.method`, and gather its `Run`."""
-    x0 = np.zeros(problem.dim) if x0 is None else _checks.vector(x0, "x0", problem.dim).astype(np.float64)
+    link: Any = None,
+    downlink: Any = None,
+    mixing: Any = None,
+) -> Any:
+    """Run a class with `dqlab.method`, and gather its run."""
     shape = steps, len(quantizers)
     if ranges is not None:
         ranges = np.asarray(ranges)
         ranges = checked_ranges(np.broadcast_to(ranges[:, None] if ranges.ndim == 1 else ranges, shape), shape)
-    wire, trace = wire_of(quantizers, ranges, steps, seed), Trace.blank(steps, x0.size, record)
+    wire = wire_of(quantizers, ranges, steps, seed)
+    if mixing is not None:
+        if downlink is not None:
+            raise ValueError("downlink: a run with mixing has no server; give one of the two")
+        return run_on_graph(wire, method, problem, mixing, x0, record, seed, link)
+    x0 = np.zeros(problem.dim) if x0 is None else _checks.vector(x0, "x0", problem.dim).astype(np.float64)
+    trace, down = Trace.blank(steps, x0.size, record), build_downlink(downlink, problem.dim, steps, seed)
     shown = np.ones(shape) if ranges is None else ranges
     shown = shown[:, 0] if shape[1] == 1 else shown
-    run = run_over(wire, given_name(type(method)), method, problem, x0, trace, shown, seed, link)
+    run = run_over(wire, given_name(type(method)), method, problem, x0, trace, shown, seed, link, downlink=down)
+    if down is not None and (clipped := np.count_nonzero(down.book[:, 0, OUTSIDE])):
+        _checks.warn(
+            f"downlink: {clipped} vectors left its domain and were clipped; give dqlab.broadcast a larger scale"
+        )
     if run.outside.any():
         _checks.warn(
             f"quantizer: {int(run.outside.sum())} of {run.outside.size} vectors left its domain and were clipped; "
             f"larger ranges leave them room"
         )
     return run
+
+
+def build_downlink(quantizer: Any, dim: int, steps: int, seed: int) -> Wire | None:
+    """The server's wire, with randomness of its own."""
+    if quantizer is None:
+        return None
+    one = (checked_quantizer(quantizer, "downlink", dim, Identity),)
+    keys = turns(one, stream(seed, "downlink", "shared").integers(0, 1 << 62, (steps, 1)))
+    return empty_wire(one, None, keys, (stream(seed, "downlink", "encoder"),))
 
 
 def wire_of(quantizers: tuple[Any, ...], ranges: np.ndarray | None, steps: int, seed: int) -> Wire:

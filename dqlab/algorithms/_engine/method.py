@@ -5,14 +5,13 @@ from __future__ import annotations
 import functools
 from typing import Any
 
-import numpy as np
-
 from ..._jit._arrays import copy_to
 from ..._jit._borrowing import borrowed
 from ..._jit._generic import generic, jit
 from ..._jit.signals import START, poll_signals
-from ...problems import value
-from .run import Trace, distance
+from ...problems import gradient, value
+from ...problems.minimiser import distance_to_minimiser
+from .run import SlopeTrace, Trace, norm
 from .wire import transmit, transmit_exactly
 
 __all__ = ["first", "loop", "method", "record", "step", "transmit", "transmit_exactly"]
@@ -40,13 +39,19 @@ def record(trace, problem, t, state):
 def _record(trace, problem, t, state):
     # Not `forceinline`: a copy in the loop would count the references of every array in the problem and the trace.
     x = state[0]
-    trace.distance[t] = distance(x, problem.minimiser) if problem.minimiser.size == x.size else np.nan
+    trace.distance[t] = distance_to_minimiser(problem, x)
     if trace.loss.size > 0:
         trace.loss[t] = value(problem, x)
     if trace.iterates.size > 0:
         copy_to(x, trace.iterates[t])
     if t == trace.distance.size - 1:
         copy_to(x, trace.final)
+
+
+@record.register(SlopeTrace)
+def _record_slope(trace, problem, t, state):
+    record(Trace(trace.distance, trace.loss, trace.iterates, trace.final), problem, t, state)
+    trace.slope[t] = norm(gradient(problem, state[0])) ** 2
 
 
 @jit
@@ -72,7 +77,8 @@ def method(cls: type | None = None, *, compiled: bool = True) -> Any:
 
         - ``first(self, problem, x0)``: a tuple that begins with the iterate;
         - ``step(self, problem, t, state, wire)``: the tuple after one more step. ``dqlab.transmit(wire, t, u)`` sends a vector from
-          the worker to the server and returns what arrives.
+          the worker to the server and returns what arrives. A step may also make local steps, and call
+          `dqlab.sample_workers`, `dqlab.draw_gradient`, `dqlab.broadcast`, `dqlab.exchange` and `dqlab.mix`.
     compiled : bool
         Whether numba compiles them. With False they may use all of Python, and runs take longer.
 

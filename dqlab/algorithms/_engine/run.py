@@ -8,7 +8,8 @@ import numpy as np
 
 from ... import _checks
 from ..._jit._generic import given_name, jit, plain
-from ...problems import gradient, query, value
+from ...problems import gradient, query, sample_gradient, value, worker_gradient
+from ...problems.minimiser import distance  # noqa: F401  (released here)
 from ...quantizers import decode, encode, inside, overflows, quantize, rate
 from .recorded import Recorded
 
@@ -46,6 +47,8 @@ class Run(Recorded):
         gamma; 0 for a method without momentum.
     final : array, shape (n,)
         x_T.
+    slope : array, shape (T + 1,), or None
+        |grad f(x_t)|**2, if ``record`` has ``"slope"``.
     """
 
     name: str
@@ -62,6 +65,7 @@ class Run(Recorded):
     seed: int
     momentum: float = 0.0
     final: np.ndarray | None = field(default=None, kw_only=True)
+    slope: np.ndarray | None = field(default=None, kw_only=True)
 
     @property
     def recorded(self):
@@ -108,27 +112,33 @@ class Trace(NamedTuple):
     @classmethod
     def blank(cls, steps, dim, record):
         """An empty trace for `steps` steps, with room for what is to be recorded."""
-        record = record if isinstance(record, (tuple, list, set)) else (record,)
-        for what in record:
-            _checks.choice(what, "record", ("loss", "iterates"))
-        return cls(
+        record = check_record(record)
+        trace = cls(
             distance=np.zeros(steps + 1),
             loss=np.zeros(steps + 1 if "loss" in record else 0),
             iterates=np.zeros((steps + 1, dim) if "iterates" in record else (0, 0)),
             final=np.zeros(dim),
         )
+        return SlopeTrace(*trace, np.zeros(steps + 1)) if "slope" in record else trace
+
+
+class SlopeTrace(NamedTuple):
+    """A `Trace` that also records squared gradient norms. It is a class of its own, so that other runs need no gradient of f."""
+
+    distance: np.ndarray
+    loss: np.ndarray
+    iterates: np.ndarray
+    final: np.ndarray
+    slope: np.ndarray
+
+
+def check_record(record):
+    """What is to be recorded, as a tuple."""
+    record = record if isinstance(record, (tuple, list, set)) else (record,)
+    return tuple(_checks.choice(what, "record", ("loss", "iterates", "slope")) for what in record)
 
 
 SLACK = 1.0 + 1e-12  # rounding may carry an input one ulp past its range
-
-
-@jit(fastmath={"reassoc", "contract"})
-def distance(x, y):
-    """|x - y|, Euclidean."""
-    squared = 0.0
-    for i in range(x.size):
-        squared += (x[i] - y[i]) ** 2
-    return np.sqrt(squared)
 
 
 @jit(fastmath={"reassoc", "contract"})
@@ -161,30 +171,48 @@ def algorithm(name, box):
     return mark
 
 
-def start(problem, quantizer, steps, x0, D):
-    """Checked (steps, x0, D), with their defaults: x0 = 0 and D = |x0 - x*|."""
+def start(problem, quantizer, steps, x0, D, ranges=()):
+    """Checked (steps, x0, D), with their defaults: x0 = 0 and D = |x0 - x*|, or NaN if nothing needs it.
+
+    `ranges` that are None or a function are computed from L, mu and D.
+    """
     steps = _checks.integer(steps, "steps", 1)
-    for name in ("L", "mu", "minimiser", "dim"):
-        if not hasattr(problem, name):
-            raise TypeError(
-                f"problem: expected a problem with L, mu, minimiser and dim, {given_name(type(problem))} has no {name}"
-            )
-    if not 0 < problem.mu <= problem.L < np.inf:
-        raise ValueError(f"problem: expected 0 < mu <= L < infinity, got mu = {problem.mu} and L = {problem.L}")
+    check_dimension(problem)
+    if ranges is None or callable(ranges):
+        curvatures(problem, "ranges")
     if quantizer is not None:
         if isinstance(quantizer, type) or not hasattr(quantizer, "dim"):
             raise TypeError(f"quantizer: expected a quantizer of dimension {problem.dim}, got {quantizer!r}")
         if quantizer.dim != problem.dim:
             raise ValueError(f"quantizer: expected dimension {problem.dim}, that of the problem, got {quantizer.dim}")
     x0 = np.zeros(problem.dim) if x0 is None else _checks.vector(x0, "x0", problem.dim).astype(np.float64)
-    if D is None and problem.minimiser.size != problem.dim:
-        if quantizer is not None:
-            raise ValueError(
-                "D: the problem does not know its minimiser; give D, a bound on the distance from x0 to it"
-            )
-        return steps, x0, np.nan
-    D = float(np.linalg.norm(x0 - problem.minimiser)) if D is None else _checks.positive(D, "D", zero=True)
-    return steps, x0, D
+    if D is not None:
+        return steps, x0, _checks.positive(D, "D", zero=True)
+    if np.size(getattr(problem, "minimiser", ())) == problem.dim:
+        return steps, x0, float(np.linalg.norm(x0 - problem.minimiser))
+    if ranges is None or callable(ranges):
+        raise ValueError("D: the problem does not know its minimiser; give D, a bound on |x0 - x*|, or give ranges")
+    return steps, x0, np.nan
+
+
+def check_dimension(problem):
+    """Refuse what is no problem."""
+    if not hasattr(problem, "dim"):
+        raise TypeError(
+            f"problem: expected a problem, {given_name(type(problem))} has no dim; dqlab.problems.from_functions makes "
+            f"one from your own value and gradient"
+        )
+
+
+def curvatures(problem, argument):
+    """(L, mu), from which a theorem computes the default of `argument`."""
+    L, mu = (getattr(problem, name, np.nan) for name in ("L", "mu"))
+    if not 0 < mu <= L < np.inf:
+        raise ValueError(
+            f"problem: the default of {argument} needs 0 < mu <= L < infinity, got mu = {mu} and L = {L}; give "
+            f"{argument}= instead, or give the problem its L and mu"
+        )
+    return L, mu
 
 
 def checked_ranges(ranges, shape):
@@ -213,6 +241,7 @@ def is_compiled(problem, quantizers):
     problems, asked = (problem, *getattr(problem, "problems", ())), query if query.has(problem) else gradient
     return (
         all(verb.is_compiled(p) for verb in (asked, value) for p in problems)
+        and all(verb.is_compiled(problem) for verb in (worker_gradient, sample_gradient) if verb.has(problem))
         and all(verb.is_compiled(q) for verb in (encode, decode, quantize, inside, overflows) for q in quantizers)
         and len({type(q) for q in quantizers}) <= 1
     )

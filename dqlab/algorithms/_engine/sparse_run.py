@@ -62,6 +62,8 @@ class SparseRun(Recorded):
     stepsize, penalty, delta : float
         eta, lambda and delta; delta is NaN where the steps do not adapt.
     seed : int
+    lengths : array of int, shape (T, M)
+        The bits of every worker's messages.
 
     Examples
     --------
@@ -97,6 +99,7 @@ class SparseRun(Recorded):
     penalty: float
     delta: float
     seed: int
+    lengths: np.ndarray | None = None
 
     @property
     def bits(self):

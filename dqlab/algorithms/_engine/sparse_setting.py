@@ -1,5 +1,6 @@
 """What methods of workers and a parameter server share: checked arguments, the length of every message, the run."""
 
+import contextlib
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -10,7 +11,7 @@ from ...problems import sample_gradient, value
 from ...quantizers import Float32, decode, encode, nbits, overflows, quantize, quantize_selected, selected_bits
 from ...streams import stream
 from .arguments import check_flags, check_problem, checked_link, checked_point, checked_quantizer
-from .audit import audit
+from .audit import Audited, audit
 from .averaged import recorded_steps
 from .invoke import call_box
 from .method import loop
@@ -119,9 +120,8 @@ def execute(function, setting, update, keep=False) -> SparseRun:
     problem, _, wire, x0, trace, link, seed = setting
     at, M, links = trace.recorded, problem.nodes, (wire.uplink, wire.downlink)
     steps, compiled = int(at[-1]), is_compiled(problem, links)
-    whole = {name: link.quantizer for name, link in zip(("uplink", "downlink"), links) if isinstance(link, Whole)}
-    with audit(*whole.values()) as audited:
-        used = wire._replace(keep=keep, **dict(zip(whole, map(Whole, audited))))
+    with audit_link(wire.uplink, steps * M) as uplink, audit_link(wire.downlink, steps) as downlink:
+        used = wire._replace(keep=keep, uplink=uplink, downlink=downlink)
         call_box(loop, compiled, function.box(update), problem, steps, x0, used, trace, name=function.label)
     if wire.broken[0]:
         raise ValueError(
@@ -133,7 +133,9 @@ def execute(function, setting, update, keep=False) -> SparseRun:
             f"uplink, downlink: {wire.outside[0]} vectors left the quantizer's domain and were clipped; "
             f"give it a larger bound"
         )
-    up, down = (message_bits(*sent, wire.masked) for sent in zip(links, (wire.entries[:, :M], wire.entries[:, M])))
+    up, down = (
+        message_bits(*sent, wire.masked) for sent in zip((uplink, downlink), (wire.entries[:, :M], wire.entries[:, M]))
+    )
     seconds = [link.seconds(*step) for step in zip(up.max(axis=1), down, strict=True)]
     counted, kept = int(trace.penalise.sum()), trace.x.size > 0
     history = {"g": slice(M), "syn": M, "q": M + 1}
@@ -159,7 +161,15 @@ def execute(function, setting, update, keep=False) -> SparseRun:
         penalty=update.penalty,
         delta=update.delta,
         seed=seed,
+        lengths=up,
     )
+
+
+@contextlib.contextmanager
+def audit_link(link, messages):
+    """The link, with a user's quantizer audited; those with masked messages are the library's."""
+    with audit(*(link if isinstance(link, Whole) else ()), messages=messages) as audited:
+        yield Whole(*audited) if audited else link
 
 
 def is_compiled(problem, links):
@@ -174,6 +184,8 @@ def is_compiled(problem, links):
 
 def message_bits(link, selected, masked):
     """The length of every message: of its `selected` entries if masked, else of all entries."""
+    if isinstance(link, Whole) and isinstance(link.quantizer, Audited):
+        return link.quantizer.sizes.reshape(selected.shape) + masked * link.quantizer.dim
     if isinstance(link, Whole):
         return np.full(selected.shape, int(nbits(link.quantizer)) + masked * link.quantizer.dim)
     if not masked:
@@ -181,12 +193,6 @@ def message_bits(link, selected, masked):
     counts, where = np.unique(selected, return_inverse=True)
     lengths = np.array([selected_bits(link, int(k)) for k in counts], np.int64)
     return lengths[where].reshape(selected.shape)
-
-
-def count_uplink(run, uplink, masked):
-    """The bits that the workers of a run have sent after 0, 1, ... steps, recorded or not."""
-    link = uplink if selected_bits.has(uplink) else Whole(uplink)
-    return so_far(message_bits(link, run.selected, masked).sum(axis=1), slice(None))
 
 
 def so_far(each, at):

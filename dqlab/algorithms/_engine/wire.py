@@ -17,7 +17,8 @@ from .run import FLOAT_BITS, SLACK, norm
 
 # the columns of a wire's book, for every step and worker: the scale, |u|, whether u was clipped, how many messages
 SCALE, SIZE, OUTSIDE, MESSAGES = range(4)
-DIM, BITS = SCALE, SIZE  # in the last row of a step: the quantizers' dimension, and the bits that were sent exactly
+# In the last row of a step: the quantizers' dimension, and the bits that workers and the server sent exactly.
+DIM, BITS, BROADCAST = SCALE, SIZE, OUTSIDE
 
 
 class Wire(NamedTuple):
@@ -28,17 +29,6 @@ class Wire(NamedTuple):
     keys: np.ndarray  # randomness that both ends know, (T, K)
     samples: Any  # the generator that problems and methods draw from
     book: np.ndarray  # (T, K + 1, 4); the last row of a step counts vectors that were sent exactly
-
-
-class AuditedWire(NamedTuple):
-    """A `Wire` with users' quantizers, whose messages pass through `audited`: see `dqlab.algorithms._engine.audit`."""
-
-    quantizers: tuple
-    encoders: tuple
-    keys: np.ndarray
-    samples: Any
-    book: np.ndarray
-    audited: tuple
 
 
 _types: dict[Any, Any] = {}
@@ -76,7 +66,7 @@ class ExactWire(NamedTuple):
 def transmit(wire, t, u, worker=0, scale=1.0):
     """Send a vector from a worker to the server, in step t of a method; returns what arrives.
 
-    Every message is counted, with the length that the quantizer's messages have.
+    Every message is counted with its length. See also `dqlab.transmit_exactly`, `dqlab.broadcast` and `dqlab.exchange`.
 
     Parameters
     ----------
@@ -126,12 +116,6 @@ def _transmit(wire, t, u, worker, scale):
     return quantize(quantizer, u, scale, wire.encoders[worker], wire.keys[t, worker])
 
 
-@transmit.register(AuditedWire)
-@jit(forceinline=True, inner=True)
-def _transmit_audited(wire, t, u, worker, scale):
-    return transmit(Wire(wire.audited, wire.encoders, wire.keys, wire.samples, wire.book), t, u, worker, scale)
-
-
 @transmit.register(ExactWire)
 @jit(forceinline=True, inner=True)
 def _arrive(wire, t, u, worker, scale):
@@ -146,16 +130,15 @@ def check_step(book, t):
 
 
 @generic(inner=True)
-def transmit_exactly(wire, t, u):
-    """Send a vector as it is, at 64 bits per coordinate."""
-    return transmit_exactly.kernel(wire)(wire, t, u)
+def transmit_exactly(wire, t, u, worker=0):
+    """Send a number or an array of any size from a worker as it is, at 64 bits per entry; otherwise like `transmit`."""
+    return transmit_exactly.kernel(wire)(wire, t, u, worker)
 
 
 @transmit_exactly.register(Wire)
-@transmit_exactly.register(AuditedWire)
 @transmit_exactly.register(ExactWire)
 @jit(forceinline=True, inner=True)
-def _transmit_exactly(wire, t, u):
+def _transmit_exactly(wire, t, u, worker):
     check_step(wire.book, t)
     wire.book[t, -1, MESSAGES] += 1
     wire.book[t, -1, BITS] += FLOAT_BITS * np.size(u)
