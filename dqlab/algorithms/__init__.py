@@ -1,7 +1,5 @@
 """Algorithms: each is the paper's box, compiled, behind a function that fills in what the theorem prescribes."""
 
-from typing import Any
-
 from .._aliases import import_moved
 from ._engine.averaged import AveragedRun
 from ._engine.decentralised_run import DecentralisedRun
@@ -18,7 +16,7 @@ from .last_error import dq_momentum
 from .mirror import mirror_descent
 from .mirror_maps import mirror_exponent
 from .momentum import agd, dq_agd, dq_hb, hb
-from .names import list_methods, prescribe
+from .names import METHODS, prescribe
 from .quantimed import dsgd, q_dsgd, quantimed_dsgd
 from .ranges import own_norm_ranges, own_norm_workers_ranges
 from .schedules import at_horizons, convex_schedule, critical_epsilon, nonconvex_schedule
@@ -76,6 +74,6 @@ __all__ = [
 ]
 
 
-def __getattr__(name: str) -> Any:
-    """Modules that were released here and have moved into a subpackage; and METHODS, once all are registered."""
-    return list_methods() if name == "METHODS" else import_moved(__name__, name)
+def __getattr__(name: str) -> object:
+    """Modules that were released here and have moved into a subpackage."""
+    return import_moved(__name__, name)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import difflib
 import inspect
 import re
+from collections import ChainMap
 from typing import Any
 
 import numpy as np
@@ -16,22 +17,20 @@ from .any_momentum import dq_fixed_momentum, fixed_momentum
 from .compressed import DIANA, EF21, MARINA, MajorityVote
 
 THEORY = "theory"
-
-
-def list_methods() -> dict[str, Any]:
-    """Every function and class that `dqlab.run` knows by name."""
-    others = fixed_momentum, dq_fixed_momentum, DIANA, EF21, MARINA, MajorityVote
-    return ALGORITHMS | {given_name(one): one for one in others}  # type: ignore[arg-type]
+# Every function and class that `dqlab.run` knows by name. A view: functions register themselves on import.
+METHODS = ChainMap[str, Any](
+    {one.__name__: one for one in (fixed_momentum, dq_fixed_momentum, DIANA, EF21, MARINA, MajorityVote)}, ALGORITHMS
+)
 
 
 def find_method(name: str) -> Any:
     """The function or class of this name; capitals, hyphens and blanks do not matter."""
-    known = {simplify(one): one for one in list_methods()}
+    known = {simplify(one): one for one in METHODS}
     if simplify(name) not in known:
         close = [known[one] for one in difflib.get_close_matches(simplify(name), known, 1)]
         hint = f"; did you mean {close[0]!r}?" if close else ""
         raise ValueError(f"method: expected one of {', '.join(map(repr, known.values()))}, got {name!r}{hint}")
-    return list_methods()[known[simplify(name)]]
+    return METHODS[known[simplify(name)]]
 
 
 def simplify(name: str) -> str:

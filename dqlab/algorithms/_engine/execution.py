@@ -134,7 +134,7 @@ def run_over(
     recorded, shape = getattr(trace, "recorded", slice(None)), ranges.shape if ranges.size else -1
     bits_up = copies * (bits_of(wire, x0.size) if sent.up is None else accumulate(sent.up.sum(axis=1)))
     down = FLOAT_BITS * x0.size if sent.down is None else sent.down
-    bits_down = np.arange(0, (steps + 1) * down, down) if sent.down is None else accumulate(down)
+    bits_down = np.arange(0, (steps + 1) * down, down) if sent.down is None else accumulate(sent.down)
     fields = {
         "name": name,
         "distance": trace.distance,
