@@ -1,29 +1,27 @@
-"""The workbench itself: widgets that run a comparison at a kernel and, in the built book, the same choices over stored runs."""
+"""The workbench page: widgets that run a comparison at a kernel, or choose among stored runs in the built book."""
 
 from __future__ import annotations
 
-import dataclasses
 import html
-import itertools
 import os
 import threading
-import warnings
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
-from ..comparison import Comparison, compare, problem_of
+from ..comparison import Comparison
 from ..explore import Control, Page, explore, frame
 from ..explore._widgets import build_mimebundle, read_upload
 from ..figures.confidence_bands import bands
-from ..lab import TrialStream
-from .fields import FIELDS, METHODS, PROBLEMS, entry
-from .kept import BUDGETS, UNITS, runs
+from ._export import find_free_folder, is_occupied, write_export
+from ._run import Progress, Run
+from ._settings import FILE, FILE_LABELS, NOBODY, Settings, Upload, describe_problem
+from .fields import FIELDS, METHODS, PROBLEMS
+from .kept import BUDGETS, TRIALS, UNITS, runs
 
 HARD = "hard: κ = 300, 30 numbers"
-NOBODY, FILE = "nobody", "a file of your own"
-SHARES = (1 / 8, 1 / 4, 1 / 2, 1)  # of the budget, one after the other, so that the curves grow
-NUMBERS, STOPPED = itertools.count(1), set[int]()  # of runs
+FIRST_PROBLEM, FIRST_FIELD = next(iter(PROBLEMS)), "fewer and fewer bits"
+CHANGED = Progress("The settings have changed. Press Run.")
 LABELS = {"problem": "Problem", "field": "Who takes part", "unit": "Measured in"}
 
 
@@ -76,26 +74,33 @@ def words(curves: Mapping[str, Any], unit: str) -> str:
     return f"Share of the first error that is left, the nearest first: {told}."
 
 
-class Stoppable(NamedTuple):
-    """A problem whose trials end as soon as the run with this number is stopped."""
+def _render_preview() -> Progress:
+    """Return the stored runs that the page shows for its initial settings."""
+    curves = chosen(FIRST_PROBLEM, FIRST_FIELD, "bits")
+    picture = frame(lambda: bands(curves), words(curves, "bits"), {})
+    return Progress(f"Stored results of {TRIALS} trials. Press Run to compute your own.", html=picture.html)
 
-    held: Any
-    number: int
 
-    def __call__(self, stream: Any) -> Any:
-        if self.number in STOPPED:
-            raise InterruptedError("stopped")
-        return self.held(stream) if callable(self.held) else self.held
+def _build_button(label: str, action: Callable[[], None], style: str = "") -> Any:
+    import ipywidgets as w
+
+    button = w.Button(description=label, button_style=style, layout={"width": "7em"})
+    button.on_click(lambda _: action())
+    return button
 
 
 class Workbench:
     """The workbench at a kernel.
 
+    A result is shown and exported only while the controls have the values that it was computed with. Changing a
+    control stops a run in progress.
+
     Attributes
     ----------
     widget : ipywidgets.VBox
     compared : Comparison or None
-        The latest result, as `dqlab.compare` returns it, with its ``table()``, ``code()`` and ``toml()``.
+        The result of the latest run, as `dqlab.compare` returns it, with its ``table()``, ``code()`` and ``toml()``.
+        None if that run failed or has no result yet.
     """
 
     def __init__(self, methods: Mapping[str, Any], problems: Mapping[str, Any]) -> None:
@@ -103,42 +108,16 @@ class Workbench:
 
         self.methods, self.problems = dict(methods), dict(problems)
         self.compared: Comparison | None = None
-        self._number, self._worker = 0, threading.Thread()
-        first = (*FIELDS["fewer and fewer bits"],)
-        wide = {"style": {"description_width": "8em"}, "layout": w.Layout(width="min(100%, 32em)")}
-        self.problem = w.Dropdown(options=[*problems, FILE], description="Problem", **wide)
-        self.upload = w.FileUpload(multiple=False, description="Choose the file")
-        self.target = w.Text(placeholder="its name, or its number", description="Column to explain", **wide)
-        bases = {"guess it": None, "0": 0, "1": 1}
-        self.index_base = w.Dropdown(options=list(bases.items()), description="First index", **wide)
-        self.n_features = w.Text(placeholder="as many as the file has", description="Features", **wide)
-        self.field = [
-            w.Dropdown(options=[NOBODY, *methods], value=name, description=f"Method {place}", **wide)
-            for place, name in enumerate(first, 1)
-        ]
-        self.unit = w.ToggleButtons(options=UNITS, description="Budget in", style={"button_width": "auto"})
-        self.budget = w.FloatText(value=BUDGETS[next(iter(PROBLEMS))][0], description="Budget", **wide)
-        self.trials = w.IntSlider(value=5, min=1, max=30, description="Trials", **wide)
-        buttons = {
-            "Run": (self.run, "success"), "Stop": (self.stop, "warning"), "Export": (self.export, ""),
-        }  # fmt: skip
-        self.buttons = {name: w.Button(description=name, button_style=style) for name, (_, style) in buttons.items()}
-        for name, (action, _) in buttons.items():
-            self.buttons[name].on_click(lambda _, action=action: action())
+        self._run: Run | None = None
+        self._shown: Progress | None = None
+        self._occupied: Path | None = None  # the folder that the page is asking about
+        self._lock = threading.RLock()  # the kernel's thread and the run's thread both update the page
         self._said, self._stage = w.HTML(), w.HTML()
-        own = w.VBox([self.upload, self.target, w.Label("For a LIBSVM file:"), self.index_base, self.n_features])
-        own.layout.display = "none"
-        self.problem.observe(
-            lambda change: own.layout.set_trait("display", "" if change.new == FILE else "none"), "value"
-        )
-        for control in (self.problem, self.unit):
-            control.observe(self._suggest, "value")
-        rows = [self.problem, own, *self.field, self.unit, self.budget, self.trials, w.HBox([*self.buttons.values()])]
-        self.widget = w.VBox([*rows, self._said, self._stage])
-        self._show(
-            bands(chosen(next(iter(PROBLEMS)), "fewer and fewer bits", "bits")), "Kept runs of these four methods."
-        )
-        self._say("Kept runs. Press Run for runs of your own.")
+        actions, self._answers = self._build_buttons()
+        self.widget = w.VBox([*self._build_controls(), actions, self._said, self._answers, self._stage])
+        self._initial, self._preview = self._read_settings(), _render_preview()
+        self._observe_controls()
+        self._refresh()
 
     def choose(
         self, problem: str, methods: Any, unit: str = "bits", budget: float | None = None, trials: int = 5
@@ -152,88 +131,144 @@ class Workbench:
 
     def run(self, wait: bool = False) -> None:
         """Run the comparison that the controls describe; the curves grow as the budget is spent."""
-        if self._worker.is_alive():
-            return
-        self._number = next(NUMBERS)
-        self._worker = threading.Thread(target=self._work, daemon=True)
-        self._worker.start()
+        previous = run = self._run
+        if run is None or not run.progress.running:
+            run = self._run = Run(self._read_settings(), self.methods, self.problems, self._refresh)
+            self._refresh()
+            run.start(after=previous)
         if wait:
-            self._worker.join()
+            run.wait()
 
     def stop(self) -> None:
-        """Stop the runs; results so far are kept."""
-        STOPPED.add(self._number)
+        """Stop the run, keeping its results so far."""
+        if self._run is not None:
+            self._run.stop()
 
-    def export(self, folder: str | Path = "workbench-results") -> None:
-        """Write table, trials, figure, script and experiment file."""
-        if self.compared is None:
-            self._say("Nothing to export: press Run first.")
-            return
-        self._say(f"Written to the folder {self.compared.export(folder)}.")
+    def export(self, folder: str | Path = "workbench-results", *, overwrite: bool = False) -> None:
+        """Write the table, trials, figure, script and experiment file of the result on the page, and its data file.
+
+        Parameters
+        ----------
+        folder : path-like
+        overwrite : bool
+            Whether to write into a folder that is not empty. By default the page asks first.
+        """
+        progress, folder = self._find_progress(), Path(folder)
+        if progress.running:
+            self._say("Wait for the run to end, or press Stop, before you export.")
+        elif self._run is None or progress.compared is None:
+            self._say("Nothing to export for these settings: press Run first.")
+        else:
+            self._write(progress.compared, self._run.settings.upload, folder, overwrite)
 
     def described(self) -> dict[str, Any]:
         """The problem that the controls describe."""
-        if self.problem.value != FILE:
-            return dict(self.problems[self.problem.value])
-        if not self.upload.value:
-            raise ValueError("choose the file first")
-        name, content = read_upload(self.upload)
-        path = Path("workbench-files", Path(name).name)
-        path.parent.mkdir(exist_ok=True)
-        path.write_bytes(content)
-        typed = {"target": self.target.value.strip(), "n_features": self.n_features.value.strip()}
-        options = {key: int(text) if text.lstrip("-").isdigit() else text for key, text in typed.items() if text}
-        if self.index_base.value is not None:
-            options["index_base"] = self.index_base.value
-        return {"kind": "LeastSquares", "file": str(path.resolve()), **options}
+        return describe_problem(self._read_settings(), self.problems)
 
-    def _work(self) -> None:
+    def _build_controls(self) -> list[Any]:
+        import ipywidgets as w
+
+        wide = {"style": {"description_width": "7.5em"}, "layout": w.Layout(width="min(100% - 4px, 32em)")}
+        self.problem = w.Dropdown(options=[*self.problems, FILE], description="Problem", **wide)
+        self.upload = w.FileUpload(multiple=False, description="Choose the file", layout={"width": "14em"})
+        self.target = w.Text(placeholder="name or number", description=FILE_LABELS["target"], **wide)
+        bases = [("guess it", ""), ("0", 0), ("1", 1)]  # ipywidgets takes None for "nothing selected"
+        self.index_base = w.Dropdown(options=bases, description=FILE_LABELS["index_base"], **wide)
+        self.n_features = w.Text(placeholder="as in the file", description=FILE_LABELS["n_features"], **wide)
+        own = [self.upload, self.target, w.Label("For a LIBSVM file:"), self.index_base, self.n_features]
+        self._file_controls = w.VBox(own)
+        self.field = [
+            w.Dropdown(options=[NOBODY, *self.methods], value=name, description=f"Method {number}", **wide)
+            for number, name in enumerate(FIELDS[FIRST_FIELD], 1)
+        ]
+        self.unit = w.ToggleButtons(options=UNITS, description="Budget in", style={"button_width": "auto"})
+        self.budget = w.FloatText(value=BUDGETS[FIRST_PROBLEM][0], description="Budget", **wide)
+        self.trials = w.IntSlider(value=5, min=1, max=30, description="Trials", **wide)
+        return [self.problem, self._file_controls, *self.field, self.unit, self.budget, self.trials]
+
+    def _build_buttons(self) -> list[Any]:
+        import ipywidgets as w
+
+        self.buttons = {
+            "Run": _build_button("Run", self.run, "success"),
+            "Stop": _build_button("Stop", self.stop, "warning"),
+            "Export": _build_button("Export", self.export),
+        }
+        answers = [
+            _build_button("Keep both", lambda: self._answer(overwrite=False)),
+            _build_button("Overwrite", lambda: self._answer(overwrite=True), "danger"),
+            _build_button("Cancel", lambda: self._say("Nothing was exported.")),
+        ]
+        return [w.HBox(row, layout={"flex_flow": "row wrap"}) for row in ([*self.buttons.values()], answers)]
+
+    def _observe_controls(self) -> None:
+        for control in (self.problem, self.unit):
+            control.observe(self._suggest, "value")
+        own = (self.upload, self.target, self.index_base, self.n_features)
+        for control in (self.problem, *own, *self.field, self.unit, self.budget, self.trials):
+            control.observe(self._follow_controls, "value")
+
+    def _read_settings(self) -> Settings:
+        methods = tuple(dict.fromkeys(control.value for control in self.field if control.value != NOBODY))
+        upload = self._read_upload() if self.problem.value == FILE and self.upload.value else None
+        return Settings(self.problem.value, methods, self.unit.value, self.budget.value, self.trials.value, upload)
+
+    def _read_upload(self) -> Upload:
+        name, content = read_upload(self.upload)
+        typed = {"target": self.target.value.strip(), "n_features": self.n_features.value.strip()}
+        options = {
+            key: int(text) if text.removeprefix("-").isdecimal() else text for key, text in typed.items() if text
+        }
+        if self.index_base.value in (0, 1):
+            options["index_base"] = self.index_base.value
+        return Upload(Path(name).name, content, options)
+
+    def _follow_controls(self, change: Any) -> None:
+        if self._run is not None and self._run.settings != self._read_settings():
+            self._run.stop()
+        self._refresh()
+
+    def _find_progress(self) -> Progress:
+        """Return what the page may show under the current values of the controls."""
+        settings = self._read_settings()
+        if self._run is None:
+            return self._preview if settings == self._initial else CHANGED
+        return self._run.progress if settings == self._run.settings else CHANGED
+
+    def _refresh(self) -> None:
+        with self._lock:
+            self._file_controls.layout.display = "" if self.problem.value == FILE else "none"
+            self.compared = self._run.progress.compared if self._run else None
+            progress = self._find_progress()
+            if progress is not self._shown:  # otherwise a message about an export stays
+                self._shown = progress
+                self._stage.value = progress.html
+                self._say(progress.status)
+
+    def _write(self, compared: Comparison, upload: Upload | None, folder: Path, overwrite: bool) -> None:
         try:
-            described = self.described()
-            held = problem_of(described)
-            example = held(TrialStream(0, 0)) if callable(held) else held
-            drawn = Stoppable(held, self._number)
-            names = dict.fromkeys(control.value for control in self.field if control.value != NOBODY)
-            field = {name: entry(name, example) if name in METHODS else self.methods[name] for name in names}
-            for share in SHARES:
-                self._say(f"Running: {share:.0%} of the budget …")
-                with warnings.catch_warnings():
-                    warnings.simplefilter("ignore")
-                    found = compare(
-                        field,
-                        drawn,
-                        share * self.budget.value,
-                        unit=self.unit.value,
-                        trials=self.trials.value,
-                        progress=False,
-                    )
-                if self._number in STOPPED:
-                    self._say("Stopped.")
-                    return
-                if not found.sweep.frame.empty:
-                    self.compared = dataclasses.replace(found, problem=described)
-                    self._show(found.figure(), found.words(), found.table())
-            failed = {
-                failure.params["method"]: failure.traceback.strip().splitlines()[-1] for failure in found.sweep.failures
-            }
-            self._say("; ".join(f"{name}: {reason}" for name, reason in failed.items()) or "Done.")
-        except Exception as error:  # shown beside the controls, where it can be corrected
-            self._say("Stopped." if self._number in STOPPED else f"{type(error).__name__}: {error}")
+            if overwrite or not is_occupied(folder):
+                self._say(write_export(compared, upload, folder))
+            else:
+                other = find_free_folder(folder)
+                self._say(f"{folder} already exists. Overwrite its files, or keep both and write to {other}?", folder)
+        except Exception as error:  # the traceback of a click would go only to the log
+            self._say(f"The export to {folder} failed: {error}")
+
+    def _answer(self, overwrite: bool) -> None:
+        if self._occupied is not None:  # a click can arrive after the question was withdrawn
+            self.export(self._occupied if overwrite else find_free_folder(self._occupied), overwrite=overwrite)
 
     def _suggest(self, change: Any) -> None:
         budgets = BUDGETS.get(self.problem.value, (100_000, 1000, 10.0))
         self.budget.value = budgets[UNITS.index(self.unit.value)]
 
-    def _say(self, text: str) -> None:
-        self._said.value = f'<p role="status">{html.escape(text)}</p>'
-
-    def _show(self, figure: Any, text: str, table: Any = None) -> None:
-        from ..figures import table as as_table
-
-        drawn = frame(lambda: figure, text, {}).html
-        if table is not None:
-            drawn += as_table(table.reset_index(), "What is left of the first error, with 95 % confidence").html
-        self._stage.value = drawn
+    def _say(self, text: str, occupied: Path | None = None) -> None:
+        """Show a message, with the answer buttons if it asks about the folder `occupied`."""
+        with self._lock:
+            self._occupied = occupied
+            self._answers.layout.display = "none" if occupied is None else ""
+            self._said.value = f'<p role="status">{html.escape(text)}</p>'
 
     def _repr_mimebundle_(self, include: Any = None, exclude: Any = None) -> Any:
         return build_mimebundle(self.widget, repr(self))

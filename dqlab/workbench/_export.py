@@ -1,0 +1,59 @@
+"""Export a run to a folder that works on another machine."""
+
+from __future__ import annotations
+
+import dataclasses
+import itertools
+import shutil
+from collections.abc import Mapping
+from pathlib import Path
+
+from ..comparison import Comparison
+from ._settings import Upload
+
+# What `Comparison.export` writes.
+OUTPUTS = {"table.csv", "results.csv", "results.csv.meta.json", "figure.svg", "compare.py", "experiment.toml"}
+
+
+def is_occupied(folder: Path) -> bool:
+    """Return whether an export to `folder` could overwrite something."""
+    return any(folder.iterdir()) if folder.is_dir() else folder.exists()
+
+
+def find_free_folder(folder: Path) -> Path:
+    """Return the first of ``folder-2``, ``folder-3``, ... that does not exist."""
+    folder = folder if folder.name else folder.resolve()
+    candidates = (folder.with_name(f"{folder.name}-{number}") for number in itertools.count(2))
+    return next(path for path in candidates if not path.exists())
+
+
+def write_export(compared: Comparison, upload: Upload | None, folder: Path) -> str:
+    """Write the results and a copy of the user's data file, and return a report for the page."""
+    folder.mkdir(parents=True, exist_ok=True)
+    report, written = f"Written to the folder {folder}.", set(OUTPUTS)
+    if isinstance(compared.problem, Mapping) and "file" in compared.problem:
+        name = _copy_data(Path(compared.problem["file"]).expanduser(), upload, folder)
+        compared = dataclasses.replace(compared, problem={**compared.problem, "file": name})
+        report += f" It includes a copy of your data, {name}."
+        written.add(name)
+    compared.export(folder)
+    # Nothing is deleted, so the data of an earlier export could otherwise be passed on unnoticed.
+    others = sorted(path.name for path in folder.iterdir() if path.name not in written and path.name[0] != ".")
+    if others:
+        report += f" Also in the folder, but not part of this export: {', '.join(others[:10])}"
+        report += " …" if others[10:] else "."
+    return report
+
+
+def _copy_data(source: Path, upload: Upload | None, folder: Path) -> str:
+    """Copy the data into `folder` under a name that no output has, and return that name."""
+    copy = folder / (f"data-{source.name}" if source.name.lower() in OUTPUTS else source.name)
+    if upload is not None:  # a later upload of the same name may have replaced the saved file
+        copy.write_bytes(upload.content)
+    elif copy.exists() and copy.samefile(source):
+        pass
+    elif source.is_dir():
+        shutil.copytree(source, copy, dirs_exist_ok=True)
+    else:
+        shutil.copyfile(source, copy)
+    return copy.name

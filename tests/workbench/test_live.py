@@ -1,0 +1,277 @@
+"""The live page, driven by the messages that a browser sends, with ipywidgets 7 or 8."""
+
+import runpy
+import shutil
+import threading
+from pathlib import Path
+
+import ipywidgets
+import pytest
+
+import dqlab as dq
+from dqlab import workbench
+from dqlab.comparison import experiment_files
+from dqlab.workbench import _run, live
+
+EASY, GD = "easy: κ = 10, 30 numbers", "GD, 64 bits"
+CSV = b"a,b,price\n1,2,3\n2,1,5\n4,4,1\n0,3,2\n"
+RESULTS = Path("workbench-results")
+
+
+def find_visible(widget):
+    if widget.layout.display != "none":
+        yield widget
+        for child in getattr(widget, "children", ()):
+            yield from find_visible(child)
+
+
+class Browser:
+    """Finds visible widgets by their labels, and sends them the front end's messages."""
+
+    def __init__(self, **choices):
+        self.bench = workbench.bench(**choices)
+
+    def find(self, label):
+        return next((one for one in find_visible(self.bench.widget) if getattr(one, "description", "") == label), None)
+
+    def enter(self, label, value):
+        control = self.find(label)
+        labels = getattr(control, "_options_labels", None)
+        control.set_state({"index": labels.index(value)} if labels else {"value": value})
+
+    def click(self, label):
+        self.find(label)._handle_custom_msg({"event": "click"}, [])
+
+    def upload(self, name, content):
+        control, about = self.find("Choose the file"), {"name": name, "type": "text/csv", "size": len(content)}
+        if ipywidgets.__version__.startswith("7."):
+            control.set_state({"metadata": [about], "data": [memoryview(content)], "_counter": control._counter + 1})
+        else:
+            control.set_state({"value": [about | {"content": memoryview(content), "last_modified": 0}]})
+
+    def choose(self, problem=EASY):
+        self.bench.choose(problem, [GD], unit="steps", budget=16, trials=1)
+        return self
+
+    def choose_file(self, name="own.csv", target="price"):
+        self.choose(live.FILE).upload(name, CSV)
+        self.enter("Target column", target)
+        return self
+
+    def run(self):
+        self.click("Run")
+        return self.wait()
+
+    def wait(self):
+        self.bench._run.wait()
+        return self
+
+    @property
+    def text(self):
+        return "".join(one.value for one in find_visible(self.bench.widget) if isinstance(one, ipywidgets.HTML))
+
+    def assert_no_result(self):
+        assert "<svg" not in self.text and "<table" not in self.text
+        self.click("Export")
+        assert "Nothing to export" in self.text and not RESULTS.exists()
+
+
+@pytest.fixture(autouse=True)
+def cheap_figures(monkeypatch, request):
+    """Drawing takes most of the time, so only the first test draws."""
+    if request.function is not test_the_curves_grow_and_agree_with_compare:
+        picture = dq.figures.Table("<svg></svg>", "curves")
+        for module in (live, _run):
+            monkeypatch.setattr(module, "frame", lambda *_: picture)
+        monkeypatch.setattr(_run, "FRACTIONS", (1 / 8, 1))
+        monkeypatch.setattr(dq.comparison.Comparison, "figure", lambda self: EmptyFigure())
+
+
+class EmptyFigure:
+    def savefig(self, path, **options):
+        path.write_text("<svg></svg>")
+
+
+@pytest.fixture
+def pause(monkeypatch):
+    """Return a function that clicks Run and holds the run at a budget, until the returned event is set."""
+    reached, release = threading.Event(), threading.Event()
+
+    def run_until(page, budget):
+        def compare(methods, problem, given, **options):
+            found = dq.compare(methods, problem, given, **options)
+            if given == budget:
+                reached.set()
+                release.wait()
+            return found
+
+        monkeypatch.setattr(_run, "compare", compare)
+        page.click("Run")
+        assert reached.wait(300), page.text
+        return release
+
+    yield run_until
+    release.set()
+
+
+def test_the_curves_grow_and_agree_with_compare():
+    page, budgets = Browser().choose(), []
+    page.enter("Method 2", "DQ-GD, 4 bits")
+    page.bench._stage.observe(lambda _: budgets.append(page.bench.compared.budget), "value")
+    page.run()
+    assert budgets == [2, 4, 8, 16] and "Done." in page.text and "<svg" in page.text
+    assert f"{EASY}; 16 steps; 1 trial" in page.text and set(page.bench.compared.entries) == {GD, "DQ-GD, 4 bits"}
+    again = dq.compare(["gd"], workbench.PROBLEMS[EASY], 16, unit="steps", trials=1, progress=False)
+    assert again.table().left.iloc[0] == pytest.approx(page.bench.compared.table().left[GD])
+    page.click("Export")
+    assert {"experiment.toml", "compare.py", "table.csv", "figure.svg"} <= {path.name for path in RESULTS.iterdir()}
+
+
+def test_the_stored_results_go_when_a_control_changes():
+    page = Browser()
+    assert "<svg" in page.text and "Stored results" in page.text
+    page.enter("Problem", live.HARD)
+    page.assert_no_result()
+
+
+def test_a_result_is_shown_only_under_its_own_settings():
+    page = Browser().choose_file().run()
+    changes = [
+        ("Budget", 17, 16),
+        ("Trials", 2, 1),
+        ("Method 2", "EF21, signs", live.NOBODY),
+        ("Target column", "a", "price"),
+        ("First index", "0", "guess it"),
+        ("Features", "3", ""),
+        ("Budget in", "bits", "steps"),
+        ("Problem", EASY, live.FILE),
+    ]
+    for label, new, old in changes:
+        page.enter(label, new)
+        page.assert_no_result()
+        page.enter(label, old)
+        page.enter("Budget", 16)
+        assert "<table" in page.text and "Done." in page.text, label
+    page.upload("own.csv", CSV + b"1,1,1\n")
+    page.assert_no_result()
+
+
+@pytest.mark.parametrize("problem", [EASY, live.HARD])
+def test_an_early_stop_leaves_no_earlier_result(pause, problem):
+    page = Browser().choose().run().choose(problem)
+    release = pause(page, 2)
+    page.click("Stop")
+    release.set()
+    assert "Stopped before the first result." in page.wait().text and page.bench.compared is None
+    page.assert_no_result()
+
+
+def test_a_later_stop_keeps_a_labelled_partial_result(pause):
+    page = Browser().choose()
+    release = pause(page, 16)
+    page.click("Export")
+    assert "press Stop" in page.text and not RESULTS.exists()
+    page.click("Stop")
+    release.set()
+    assert "Stopped. The result covers 2 of 16 steps." in page.wait().text
+    page.click("Export")
+    assert experiment_files.read(RESULTS / "experiment.toml").settings["budget"] == 2
+
+
+def test_a_change_stops_the_run_and_the_next_run_is_not_lost(pause):
+    page = Browser().choose()
+    release = pause(page, 16)
+    page.enter("Budget", 24)
+    page.assert_no_result()
+    page.click("Run")
+    release.set()
+    assert "Done." in page.wait().text and page.bench.compared.budget == 24
+
+
+def test_a_run_that_fails_at_the_full_budget_leaves_no_result():
+    def fail(problem, steps, seed):
+        if steps > 2:
+            raise ValueError("<b>too long</b>")
+        return dq.run("gd", problem, steps=steps)
+
+    page = Browser(methods={"mine": fail}).choose().run()
+    page.enter("Method 1", "mine")
+    assert "mine: ValueError: &lt;b&gt;too long" in page.run().text and page.bench.compared is None
+    page.assert_no_result()
+
+
+def test_errors_name_the_control():
+    page = Browser().choose(live.FILE)
+    assert "choose the file first" in page.run().text
+    page.choose_file(target="")
+    assert "Target column: enter the name of the column of own.csv to predict, such as price," in page.run().text
+    page.enter("Target column", "<i>cost")
+    assert ">Target column: " in page.run().text and "<i>" not in page.text
+    page.enter("Budget", -5)
+    assert "Budget: expected a positive number of steps, got -5." in page.run().text
+    page.choose().enter("Method 1", live.NOBODY)
+    assert "Choose at least one method." in page.run().text
+    page.assert_no_result()
+
+
+def test_the_options_of_a_libsvm_file_reach_the_problem():
+    page = Browser().choose(live.FILE)
+    page.upload("own.svm", b"1 1:2\n")
+    page.enter("First index", "0")
+    page.enter("Features", "3")
+    assert {"index_base": 0, "n_features": 3}.items() <= page.bench.described().items()
+    page.enter("First index", "guess it")
+    assert page.find("First index").index == 0 and "index_base" not in page.bench.described()
+
+
+def test_an_export_is_overwritten_only_after_asking():
+    page, table = Browser().choose_file("a&b.csv").run(), RESULTS / "table.csv"
+    page.click("Export")
+    assert page.find("Overwrite") is None and "a&amp;b.csv" in page.text and "a&b" not in page.text
+    table.write_text("earlier")
+    page.choose().run()
+    for answer in ("Cancel", "Keep both"):
+        page.click("Export")
+        page.click(answer)
+        assert table.read_text() == "earlier" and page.find("Overwrite") is None
+    assert GD in Path("workbench-results-2/table.csv").read_text()
+    page.click("Export")
+    page.click("Overwrite")
+    assert GD in table.read_text() and "not part of this export: a&amp;b.csv." in page.text
+
+
+def test_a_change_withdraws_the_question():
+    RESULTS.mkdir()
+    (RESULTS / "table.csv").write_text("earlier")
+    page = Browser().choose().run()
+    page.click("Export")
+    late = page.find("Overwrite")
+    page.enter("Trials", 2)
+    assert page.find("Overwrite") is None
+    page.run()
+    late.click()
+    assert (RESULTS / "table.csv").read_text() == "earlier"
+
+
+def test_an_export_that_fails_says_so():
+    Path("taken").write_text("a file")
+    page = Browser().choose().run()
+    page.bench.export("taken", overwrite=True)
+    assert "The export to taken failed" in page.text
+
+
+@pytest.mark.parametrize(("name", "uploaded"), [("own.csv", True), ("results.csv", True), ("own.csv", False)])
+def test_an_export_with_own_data_works_elsewhere(tmp_path, monkeypatch, capsys, name, uploaded):
+    source = tmp_path / "workbench-files" / name
+    source.parent.mkdir()
+    source.write_bytes(CSV)
+    page = Browser(problems={"mine": {"file": str(source), "target": "price"}})
+    (page.choose_file(name) if uploaded else page.choose("mine")).run().click("Export")
+    shutil.rmtree(source.parent)
+    folder = RESULTS.rename(tmp_path / "elsewhere")
+    assert [path.name for path in folder.iterdir() if tmp_path.name in path.read_text(encoding="utf-8")] == []
+    again = experiment_files.read(folder / "experiment.toml").run(progress=False)
+    assert again.table().left[GD] == pytest.approx(page.bench.compared.table().left[GD])
+    monkeypatch.chdir(folder)
+    runpy.run_path("compare.py")
+    assert GD in capsys.readouterr().out
