@@ -144,14 +144,14 @@ class Workbench:
         if self._run is not None:
             self._run.stop()
 
-    def export(self, folder: str | Path = "workbench-results", *, overwrite: bool = False) -> None:
+    def export(self, folder: str | Path = "workbench-results", *, overwrite: bool = True) -> None:
         """Write the table, trials, figure, script and experiment file of the result on the page, and its data file.
 
         Parameters
         ----------
         folder : path-like
         overwrite : bool
-            Whether to write into a folder that is not empty. By default the page asks first.
+            Whether to write into a folder that is not empty. With False, as for the button, the page asks first.
         """
         progress, folder = self._find_progress(), Path(folder)
         if progress.running:
@@ -192,7 +192,7 @@ class Workbench:
         self.buttons = {
             "Run": _build_button("Run", self.run, "success"),
             "Stop": _build_button("Stop", self.stop, "warning"),
-            "Export": _build_button("Export", self.export),
+            "Export": _build_button("Export", lambda: self.export(overwrite=False)),
         }
         answers = [
             _build_button("Keep both", lambda: self._answer(overwrite=False)),
