@@ -4,9 +4,11 @@ For functions in a notebook or a script it covers their code and what they use t
 of dqlab, it covers the source files that can be reached (:mod:`dqlab._provenance.sources`). For installed packages it covers the versions (``state``).
 """
 
+import contextlib
 import functools
 import hashlib
 import importlib
+import inspect
 import pickle
 import sys
 import types
@@ -170,6 +172,9 @@ def _parts(subject, trace):
     elif isinstance(subject, types.ModuleType):
         yield f"module {subject.__name__}"
         trace.search.use(subject.__name__, ())
+    elif _wraps_own_code(subject):
+        yield f"wrapper {getattr(getattr(subject, '__code__', None), 'co_name', type(subject).__qualname__)}"
+        yield from _parts(subject.__wrapped__, trace)
     elif isinstance(subject, (types.BuiltinFunctionType, np.ufunc)) or _is_installed(subject):
         yield f"name {getattr(subject, '__module__', '')}.{getattr(subject, '__qualname__', repr(subject))}"
         if isinstance(subject, type):
@@ -185,6 +190,14 @@ def _parts(subject, trace):
         yield from (
             _parts(tuple(subject), trace) if isinstance(subject, tuple) else [_digest_of_value(subject, trace.search)]
         )
+
+
+def _wraps_own_code(subject: object) -> bool:
+    """Whether an installed package made `subject` from a user's function, as ``jax.jit`` does."""
+    if not callable(subject) or isinstance(subject, type) or is_verb(subject) or not hasattr(subject, "__wrapped__"):
+        return False
+    maker = subject if isinstance(subject, types.FunctionType) else type(subject)
+    return _is_installed(maker) and not _is_installed(inspect.unwrap(subject))
 
 
 def _note_module(subject, search):
@@ -208,6 +221,8 @@ def _function_parts(function, trace):
                 yield from _attribute_parts(scope[name], attributes, trace)
         else:
             yield from _parts(scope[name], trace)
+    if hasattr(function, "__wrapped__"):  # jax.grad reaches it only through a function of its own
+        yield from _parts(function.__wrapped__, trace)
 
 
 def _attribute_parts(module, attributes, trace):
@@ -279,6 +294,9 @@ def _digest_of_value(value, search):
     import joblib
 
     try:
+        if isinstance(value, getattr(sys.modules.get("torch"), "Tensor", ())):  # its pickle contains an address
+            with contextlib.suppress(TypeError, RuntimeError):  # sparse, or of a type that NumPy lacks
+                value = ("tensor", value.numpy(force=True))
         if not isinstance(value, (int, float, str, bytes, np.ndarray, np.generic, type(None))):
             _Classes(search).dump(value)
         return joblib.hash(value)
