@@ -1,18 +1,24 @@
 """The mean of K workers' objectives, equation (59) of Lin et al."""
 
-from typing import NamedTuple
+from collections.abc import Iterable
+from typing import Any, NamedTuple
 
 import numpy as np
 
+from .. import _checks
 from .._jit._arrays import copy_to
+from .._jit._generic import unchecked
 from ..streams import key
 from .decentralised import MeanOfWorkers
+from .decorator import problem as own_problem
 from .least_squares import LeastSquares
+from .minimiser import read_minimiser
 from .newton import newton
 from .own import problem
 from .verbs import Smooth, gradient, value
 
 SAME = 1e-10  # minimisers within this relative distance are one, (62): what rounding leaves of equality
+STATIONARY = 1e-6  # the largest gradient at a minimiser, relative to the gradient a distance 1 + |x| away
 
 
 class _Fields(NamedTuple):
@@ -27,15 +33,17 @@ class _Fields(NamedTuple):
 class MeanOfProblems(MeanOfWorkers, Smooth, _Fields):
     """f(x) = (f_1(x) + ... + f_K(x)) / K, equation (59): one problem a worker.
 
-    `problems` is a sequence of K >= 1 problems of one class and one dimension.
+    `problems` is a sequence of K >= 1 problems of one class and one dimension. If they are not compiled, neither is
+    their mean.
 
     Attributes
     ----------
     minimiser : array, shape (n,)
         x*, the minimiser of the mean: the workers' own where they share it, else by linear algebra for `LeastSquares`
-        and by Newton's method, to machine precision, for every other class.
+        and by Newton's method, to machine precision, for every other class. Empty if it is unknown: Newton's method
+        needs mu > 0. A worker's minimiser at which its gradient does not vanish is not used, with a warning.
     L, mu : float
-        The means of L_k and mu_k, equation (61). See `tightened` for the constants of f itself.
+        The means of L_k and mu_k, equation (61); NaN if one is unknown. See `tightened` for the constants of f itself.
     shared : bool
         Whether all x*_k are one point: interpolation, equation (62).
 
@@ -52,12 +60,20 @@ class MeanOfProblems(MeanOfWorkers, Smooth, _Fields):
     __slots__ = ()
 
     def __new__(cls, problems):
-        problems = _alike(_checked(problems))
-        L, mu = (float(np.mean([getattr(p, name) for p in problems])) for name in ("L", "mu"))
-        first = problems[0].minimiser
-        size = 1.0 + float(np.linalg.norm(first))
-        shared = all(np.linalg.norm(p.minimiser - first) <= SAME * size for p in problems)
-        return super().__new__(cls, problems, first if shared else _minimiser(problems), L, mu, shared)
+        problems = _checked(problems)
+        if _is_plain(problems[0]):
+            cls = PlainMean if cls is MeanOfProblems else cls
+        else:
+            problems = _alike(problems)
+        L, mu = (float(np.mean([_read_constant(p, name) for p in problems])) for name in ("L", "mu"))
+        shared = _share_minimiser(problems)
+        minimiser = read_minimiser(problems[0]) if shared else _minimiser(problems, mu)
+        return super().__new__(cls, problems, minimiser, L, mu, shared)
+
+    @property
+    def dim(self):
+        """Dimension n."""
+        return self.problems[0].dim
 
     @property
     def quadratic(self):
@@ -75,17 +91,17 @@ class MeanOfProblems(MeanOfWorkers, Smooth, _Fields):
     @property
     def worker_L(self):
         """L_1, ..., L_K."""
-        return np.array([p.L for p in self.problems])
+        return np.array([_read_constant(p, "L") for p in self.problems])
 
     @property
     def spread(self):
         """max_k |x*_k - x*|: how far the workers' minimisers lie from that of their mean; 0 where it is shared."""
-        return 0.0 if self.shared else max(float(np.linalg.norm(p.minimiser - self.minimiser)) for p in self.problems)
+        return 0.0 if self.shared else _measure_farthest(self.minimiser, map(read_minimiser, self.problems))
 
     def reach(self, x0):
         """The least D that Theorem D.2 allows from x0: a bound on |x0 - x*| and on |x0 - x*_k| for every worker k."""
-        ends = [self.minimiser] if self.shared else [self.minimiser, *(p.minimiser for p in self.problems)]
-        return max(float(np.linalg.norm(x0 - end)) for end in ends)
+        ends = [self.minimiser] if self.shared else [self.minimiser, *map(read_minimiser, self.problems)]
+        return _measure_farthest(x0, ends)
 
     def tightened(self):
         """The same problem with the exact L and mu of f, which the means (61) only bound. For `LeastSquares`.
@@ -114,6 +130,19 @@ class MeanOfProblems(MeanOfWorkers, Smooth, _Fields):
         copy_to(gradient(self.problems[i], x) if size > 0 else np.zeros_like(x), out)
 
 
+@own_problem(compiled=False)
+class PlainMean(MeanOfProblems):
+    """A `MeanOfProblems` of problems that are not compiled."""
+
+    __slots__ = ()
+
+
+def _is_plain(part: object) -> bool:
+    """Whether compiled code cannot call a worker's problem."""
+    verbs = [verb for verb in (value, gradient) if verb.has(part)]
+    return not hasattr(part, "_fields") or any(verb.class_of(part) in verb._python_only for verb in verbs)
+
+
 def _checked(problems):
     """`problems` as a tuple of at least one, all of one class and one dimension."""
     problems = tuple(problems) if type(problems) in (list, tuple) else problems
@@ -122,8 +151,8 @@ def _checked(problems):
     if not problems:
         raise ValueError("problems: expected at least one worker's problem, got K = 0")
     for k, one in enumerate(problems):
-        if not hasattr(one, "minimiser"):
-            raise TypeError(f"problems: expected a problem with L, mu and a minimiser, worker {k} has {one!r}")
+        if not hasattr(one, "dim"):
+            raise TypeError(f"problems: expected a problem, which has a dim, worker {k} has {one!r}")
         if type(one) is not type(problems[0]):
             kinds = type(problems[0]).__name__, type(one).__name__
             raise TypeError(f"problems: expected one class, worker 0 has {kinds[0]} and worker {k} has {kinds[1]}")
@@ -150,10 +179,49 @@ def _mean(parts):
     return sum(parts) / len(parts)
 
 
-def _minimiser(problems):
-    """The minimiser of the mean."""
-    start = sum(p.L * p.minimiser for p in problems) / sum(p.L for p in problems)
+def _read_constant(part: Any, name: str) -> float:
+    """Return L or mu, or NaN if it is unknown."""
+    constant = getattr(part, name, None)
+    return np.nan if constant is None else constant
+
+
+def _measure_farthest(x: Any, points: Iterable[np.ndarray]) -> float:
+    """Return the largest distance from x to these points, or NaN if one of them is unknown."""
+    return float(np.max([np.linalg.norm(x - point) if point.size and np.size(x) else np.nan for point in points]))
+
+
+def _share_minimiser(problems: tuple[Any, ...]) -> bool:
+    """Whether all workers state the same minimiser, and it is not just a placeholder such as zeros."""
+    first = read_minimiser(problems[0])
+    if not _measure_farthest(first, map(read_minimiser, problems)) <= SAME * (1.0 + np.linalg.norm(first)):
+        return False
+    for k, part in enumerate(problems):
+        if gradient.has(part) and not _is_stationary((part,), first):
+            _checks.warn(
+                f"problems: the gradient of worker {k} does not vanish at its minimiser, which is therefore not used; "
+                "leave out a minimiser that is unknown"
+            )
+            return False
+    return True
+
+
+def _is_stationary(problems: tuple[Any, ...], x: np.ndarray) -> bool:
+    """Whether the mean gradient vanishes at x. The scale is measured, since L may be a placeholder too."""
+    away = x + (1.0 + np.linalg.norm(x)) / np.sqrt(x.size)
+    with unchecked(), np.errstate(all="ignore"):  # two calls are not worth compiling a kernel
+        here, there = (np.linalg.norm(_mean([gradient(p, point) for p in problems])) for point in (x, away))
+    return bool(here <= STATIONARY * there)
+
+
+def _minimiser(problems, mu):
+    """The minimiser of the mean; empty unless strong convexity guarantees that a stationary point is one."""
+    if not mu > 0:
+        return np.empty(0)
+    start = np.zeros(problems[0].dim)
+    if all(read_minimiser(p).size and _read_constant(p, "L") > 0 for p in problems):
+        start = sum(p.L * read_minimiser(p) for p in problems) / sum(p.L for p in problems)
     if isinstance(problems[0], LeastSquares):
         x = np.linalg.solve(_mean([p.gram for p in problems]), _mean([p.moment for p in problems]))
         return x if np.isfinite(x).all() else start
-    return newton(lambda x: _mean([gradient(p, x) for p in problems]), start)
+    x = newton(lambda x: _mean([gradient(p, x) for p in problems]), start)
+    return x if _is_stationary(problems, x) else np.empty(0)
