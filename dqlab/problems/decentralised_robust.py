@@ -180,7 +180,7 @@ class _UnevenFields(NamedTuple):
 
 
 @problem
-class UnevenRobust(UnevenRows, _UnevenFields, DecentralisedRobust):
+class UnevenRobust(UnevenRows, _UnevenFields, DecentralisedRobust):  # type: ignore[misc]  # one more field
     """A `DecentralisedRobust` whose node k holds the rows ``starts[k]:starts[k + 1]``."""
 
     __slots__ = ()

@@ -9,8 +9,9 @@ from typing import Any
 import numpy as np
 
 from .._jit._arrays import copy_to
-from .._jit._generic import Verb, given_name, plain
+from .._jit._generic import Verb, given_name, jit, plain
 from ..streams import key
+from .callbacks import call_scalar, call_vector
 from .decentralised import (
     MeanOfWorkers,
     node_gradients,
@@ -45,7 +46,8 @@ def problem(cls: type | None = None, *, compiled: bool = True) -> Any:
 
         A gradient is a new float64 array of shape (dim,), and no method may modify x.
     compiled : bool
-        Whether numba compiles the methods. With False they may use all of Python, and runs take longer.
+        Whether numba compiles the methods. With False they may use all of Python and return what the functions of
+        `dqlab.problems.from_functions` may, and runs take longer.
 
     Raises
     ------
@@ -88,7 +90,8 @@ def problem(cls: type | None = None, *, compiled: bool = True) -> Any:
     count = _find_count(cls)
     _check_methods(cls, {verb.__name__ for verb in methods}, count)
     defaults = _choose_defaults(cls, methods, count, compiled)
-    kernels = {verb: _copy_for(cls, function) for verb, function in defaults.items()} | methods
+    kernels = {verb: _copy_for(cls, function) for verb, function in defaults.items()}
+    kernels |= {verb: _guard(cls, verb, method, compiled) for verb, method in methods.items()}
     for verb, function in kernels.items():
         verb.register(cls, compiled)(function)
     _add_attributes(cls, count)
@@ -113,7 +116,7 @@ def _check_class(cls: Any) -> None:
         )
 
 
-def _find_method(cls: type, verb: Verb) -> Callable[..., Any] | None:
+def _find_method(cls: type, verb: Any) -> Callable[..., Any] | None:
     """Return the class's method for a generic function, after checking that it takes the same arguments."""
     method = getattr(cls, verb.__name__, None)
     if not inspect.isfunction(plain(method)):
@@ -171,6 +174,50 @@ def _choose_counter(cls: Any, count: str | None) -> Callable[[Any], int]:
         return _COUNTERS[count]
     member = getattr(cls, count)
     return getattr(member, "fget", lambda problem: member)
+
+
+def _guard(cls: type, verb: Any, method: Any, compiled: bool) -> Any:
+    """Wrap a user's method in a check of its result: compiled loops would read past the end of a short gradient."""
+    guarded = (gradient, worker_gradient) if compiled else (gradient, worker_gradient, value, worker_value)
+    if verb not in guarded or method.__module__.startswith("dqlab.problems."):
+        return method
+    name = f"{given_name(cls)}.{verb.__name__}"
+    if compiled:
+        whole, part = _wrap_compiled(jit(method, inner=True) if plain(method) is method else method, name)
+    else:
+        whole, part = _wrap_plain(method, name, call_scalar if verb in (value, worker_value) else call_vector)
+    return _copy_for(cls, whole if verb in (value, gradient) else part)
+
+
+def _wrap_compiled(kernel: Any, name: str) -> tuple[Any, Any]:
+    """Return wrappers for ``kernel(problem, x)`` and for ``kernel(problem, k, x)``."""
+    message = f"{name}: expected the method to return shape (dim,), as x has, got another length"
+
+    def check_whole(problem, x):
+        g = kernel(problem, x)
+        if len(g) != x.size:
+            raise ValueError(message)
+        return g
+
+    def check_part(problem, k, x):
+        g = kernel(problem, k, x)
+        if len(g) != x.size:
+            raise ValueError(message)
+        return g
+
+    return check_whole, check_part
+
+
+def _wrap_plain(method: Any, name: str, call: Any) -> tuple[Any, Any]:
+    """Return wrappers for ``method(problem, x)`` and for ``method(problem, k, x)``."""
+
+    def call_whole(problem, x):
+        return call(functools.partial(method, problem), name, x)
+
+    def call_part(problem, k, x):
+        return call(functools.partial(method, problem, k), f"{name} of worker {k}", x)
+
+    return call_whole, call_part
 
 
 def _copy_for(cls: type, function: Any) -> Any:

@@ -112,8 +112,8 @@ def test_sparse_rows_are_the_same_problem_and_rows_may_be_dealt_anew():
     ("call", "word"),
     [
         (
-            lambda: dqp.DecentralisedRobust.from_data([[1.0], [2.0], [3.0]], [1.0, 2.0, 3.0], nodes=2),
-            "first 2 of X and y",
+            lambda: dqp.DecentralisedRobust.from_data([[1.0], [2.0], [3.0]], [1.0, 2.0, 3.0], nodes=4),
+            "nodes: expected at most 3",
         ),
         (lambda: dqp.DecentralisedRobust.from_data([[1.0]], [1.0, 2.0], nodes=1), "y: expected shape"),
         (lambda: dqp.DecentralisedRobust.from_data([[np.nan]], [1.0], nodes=1), "X: expected finite"),
