@@ -10,7 +10,8 @@ EXAMPLES = """\b
 Examples:
   dqlab bits ratq --dim 1000000
   dqlab bits uniform-scalar levels=16 --dim 1000
-  dqlab bits topk kept=100 --dim 1e6 --up 1e7
+  dqlab bits topk k=100 --dim 1e6 --up 1e7
+  dqlab bits qsgd levels=4 --dim 1000
   dqlab bits --dim 1000          all that need no option"""
 
 
@@ -61,7 +62,7 @@ def bits(quantizer: str | None, options: tuple[str, ...], dim: int, up: float | 
     except specs.Unclear as error:
         raise click.UsageError(f"{'.'.join(error.place[1:]) or error.place[0]}: {error.reason}") from error
     width = max(len(str(one)) for one in chosen)
-    for size, one in sorted((int(nbits(one)), str(one)) for one in chosen):
+    for size, one in sorted({(int(nbits(one)), str(one)) for one in chosen}):
         time = f", {size / up:.3g} s" if up else ""
         share = f"{64 * dim / size:.3g} times fewer than float64"
         click.echo(f"{one:{width}}  {size:,} bits ({of_bytes(size)}{time}), {size / dim:.3g} a number, {share}")

@@ -9,6 +9,7 @@ from typing import Any
 import click
 
 KINDS = ("methods", "quantizers", "problems", "data")
+SPELLINGS = {"kept": "kept (or k)"}
 
 
 @click.command("list", epilog="\b\nExamples:\n  dqlab list\n  dqlab list quantizers")
@@ -22,12 +23,15 @@ def known(kind: str | None) -> None:
         click.secho(one.capitalize(), bold=True)
         if one == "methods":
             tell(specs.METHODS, {"problem", "oracle", "steps", "seed", "quantizer", "quantizers", "uplink"})
+            click.echo(f"  Methods with capital letters also take: {' '.join(f'[{name}]' for name in specs.OF_RUNS)}")
+            click.echo('  stepsize = "theory" is the step size of the theorem; [multiplier] scales it.')
         elif one == "quantizers":
             tell(specs.QUANTIZERS, {"dim"})
         elif one == "problems":
             tell(specs.GENERATED, {"rng"})
             click.secho("Problems of data, with data = NAME or file = PATH", bold=True)
             tell(specs.OF_DATA, {"A", "X", "b", "y", "rng"})
+            click.echo("  All of them: [binarise] [normalise]. nodes and workers mean the same.")
             click.echo(f"  With file: {' '.join(f'[{name}]' for name in specs.READING)}")
         else:
             for name, row in names().iterrows():
@@ -42,10 +46,12 @@ def tell(things: Mapping[str, Callable[..., Any]], given: set[str]) -> None:
     for name, thing in things.items():
         takes = inspect.signature(thing).parameters.values()
         options = [
-            one.name if one.default is one.empty else f"[{one.name}]"
+            SPELLINGS.get(one.name, one.name) if one.default is one.empty else f"[{one.name}]"
             for one in takes
             if one.name not in given and one.kind is not one.VAR_KEYWORD
         ]
         about = (inspect.getdoc(getattr(thing, "__self__", thing)) or "").split("\n")[0]
+        if others := [other for other, same in things.items() if same is thing and other != name]:
+            about += f" Also called {' or '.join(others)}."
         click.echo(f"  {name}  {' '.join(options)}".rstrip())
         click.echo(f"      {about}")

@@ -11,11 +11,14 @@ from typing import Any, NamedTuple
 from .. import _checks, comparison
 from ..lab import TrialStream
 from ..tables.encodings import as_utf8
+from . import entries, metrics
 from . import specs as recipes
 
 LARGEST = 10**6  # bytes
 TABLES = ("problem", "methods")
-DEFAULTS = {"unit": "bits", "accuracy": 1e-3, "stepsizes": None, "trials": 10, "seed": 0}
+DEFAULTS = {
+    "unit": "bits", "metric": None, "accuracy": 1e-3, "stepsizes": None, "extend": False, "trials": 10, "seed": 0,
+}  # fmt: skip
 SETTINGS = ("budget", *DEFAULTS)
 # Quotes and blanks as word processors change them.
 TYPED = str.maketrans({"“": '"', "”": '"', "„": '"', "‘": "'", "’": "'", "\u00a0": " ", "\u202f": " "})
@@ -125,12 +128,24 @@ def checked(content: Mapping[str, Any], folder: Path) -> Experiment:
     settings = {"budget": content["budget"]}
     settings |= {name: content[name] for name, default in DEFAULTS.items() if content.get(name, default) != default}
     settings = {name: setting(name, value) for name, value in settings.items()}
-    held = recipes.problem(problem)
+    held = recipes.problem(problem, seed=settings.get("seed", 0))
     example = held(TrialStream(settings.get("seed", 0), 0)) if callable(held) else held
     first = settings["stepsizes"][0] if settings.get("stepsizes") else None
-    for name, entry in comparison.named(methods, lambda: example, first).items():
+    named = comparison.named(methods, lambda: example, first)
+    if "metric" in settings:
+        check_metric(settings["metric"], named, example)
+    for name, entry in named.items():
         rehearse(name, entry, example, settings["budget"], settings.get("unit", "bits"))
     return Experiment(problem, methods, settings)
+
+
+def check_metric(metric: str, named: Mapping[str, comparison.Entry], problem: Any) -> None:
+    """Report a metric that the problem or a method lacks at its line."""
+    try:
+        metrics.choose_metric(metric, named, problem)
+    except ValueError as error:
+        key, _, reason = str(error).partition(": ")
+        raise recipes.Unclear([key], reason) from None
 
 
 def renamed(content: Mapping[str, Any]) -> dict[str, Any]:
@@ -157,6 +172,12 @@ def setting(name: str, value: Any) -> Any:
     try:
         if name == "unit":
             return _checks.choice(str(value).lower(), name, tuple(comparison.COSTS))
+        if name == "metric":
+            return _checks.choice(re.sub(r"[ -]", "_", str(value).lower()), name, metrics.METRICS)
+        if name == "extend":
+            if not isinstance(value, bool):
+                raise TypeError(f"expected true or false, got {value!r}")
+            return value
         if name in ("trials", "seed"):
             return _checks.integer(value, name, int(name == "trials"))
         if name == "stepsizes":
@@ -169,10 +190,13 @@ def setting(name: str, value: Any) -> Any:
 def rehearse(name: str, entry: comparison.Entry, problem: Any, budget: float, unit: str) -> None:
     """Make one step, to find out whether the method accepts its options, and whether the budget pays for a step."""
     place = ("methods", name)
-    options = dict(entry.options)
-    run = recipes.told(
-        lambda: comparison.run(entry.method, problem, entry.quantizer, steps=1, **options), place, options
-    )
+    keys = dict(entry.options) | dict.fromkeys(("quantizer", *getattr(entry.method, "_fields", ())))
+
+    def step() -> Any:
+        method, quantizer, options = entries.apply_multiplier(entry, problem)
+        return comparison.run(method, problem, quantizer, steps=1, **dict(options))
+
+    run = recipes.told(step, place, keys)
     if unit == "bits" and run.bits_up[-1] > budget:
         raise recipes.Unclear(place, f"one step sends {run.bits_up[-1]} bits, more than the budget of {budget:g}")
     if unit == "seconds" and not 0 < run.seconds[-1] <= budget:

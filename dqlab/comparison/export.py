@@ -15,10 +15,7 @@ from .._jit._generic import given_name
 
 def script(compared: Any) -> str:
     """The lines that repeat a comparison; see `dqlab.comparison.Comparison.code`."""
-    lines = [
-        f"    {name!r}: ({written(one.method)}, {written(one.quantizer)}, {written(dict(one.options))}),"
-        for name, one in compared.entries.items()
-    ]
+    lines = [f"    {name!r}: {write_entry(compared, name)}," for name in compared.entries]
     if isinstance(compared.problem, Mapping):
         name, source = "problem", f"problem = {written(dict(compared.problem))}"
     elif inspect.isfunction(compared.problem):
@@ -28,8 +25,35 @@ def script(compared: Any) -> str:
             "problem: expected a function of a stream, or a dict; an object that was made elsewhere has no code"
         )
     call = f"dq.compare(methods, {name}, {compared.budget!r}, unit={compared.unit!r}, accuracy={compared.accuracy!r}, "
+    call += "".join(f"{name}={getattr(compared, name)!r}, " for name in list_metric(compared))
     call += f"trials={compared.trials}, seed={compared.seed})"
     return "\n".join(["import dqlab as dq", "", source, "", "methods = {", *lines, "}", f"print({call}.table())", ""])
+
+
+def write_entry(compared: Any, name: str) -> str:
+    """An entry as Python source."""
+    if (spec := find_spec(compared, name)) is not None:
+        return written(spec)
+    one = compared.entries[name]
+    return f"({written(one.method)}, {written(one.quantizer)}, {written(dict(one.options))})"
+
+
+def find_spec(compared: Any, name: str) -> dict[str, Any] | None:
+    """The dict that described an entry with a mixing matrix, which does not remember its graph; with tuned values."""
+    from . import specs
+
+    if name not in compared.specs or "mixing" not in dict(compared.entries[name].options):
+        return None
+    tuned = {"stepsize": compared.stepsizes.get(name), "multiplier": compared.multipliers.get(name)}
+    tuned = {option: given for option, given in tuned.items() if given is not None}
+    kept = {option: given for option, given in compared.specs[name].items() if specs.plain(option) not in tuned}
+    return kept | tuned
+
+
+def list_metric(compared: Any) -> list[str]:
+    """["metric"], unless it is the distance by default."""
+    is_default = compared.metric in (None, "distance") and "metric" not in compared.sweep.meta["parameters"]
+    return [] if is_default else ["metric"]
 
 
 def written(thing: Any) -> str:
@@ -44,8 +68,8 @@ def written(thing: Any) -> str:
     if not module.startswith("dqlab."):
         return repr(thing)
     package = f"dq.{module.split('.')[1]}"
-    if inspect.isfunction(thing):
-        return f"{package}.{thing.__name__}"
+    if inspect.isfunction(thing) or inspect.isclass(thing):
+        return f"{package}.{given_name(thing)}"
     if hasattr(thing, "basis"):
         return f"dq.lattices.named({thing.name!r})"
     takes = [name for name in inspect.signature(type(thing)).parameters if hasattr(thing, name)]
@@ -56,33 +80,39 @@ def written(thing: Any) -> str:
 
 def experiment(compared: Any) -> str:
     """A comparison as the experiment file that `dqlab run` reads; see `dqlab.comparison.Comparison.toml`."""
-    from . import specs
-
     if not isinstance(compared.problem, Mapping):
         raise ValueError(
             "problem: expected a dict such as {'kind': 'random_spectrum', 'kappa': 10.0}; "
             "a file cannot hold a function or an object"
         )
-    lines = [f"{name} = {value(getattr(compared, name))}" for name in ("budget", "unit", "accuracy", "trials", "seed")]
+    settings = ("budget", "unit", *list_metric(compared), "accuracy", "trials", "seed")
+    lines = [f"{name} = {value(getattr(compared, name))}" for name in settings]
     lines += ["", "[problem]", *(f"{key(name)} = {value(one)}" for name, one in compared.problem.items())]
     for name, one in compared.entries.items():
         try:
-            entry = {"method": one.method} if isinstance(one.method, str) else renamed(one.method)
-            if one.quantizer is not None:
-                entry["quantizer"] = specs.simple(one.quantizer, compared.dim)
-            entry |= {option: specs.simple(given, compared.dim) for option, given in one.options}
+            entry = find_spec(compared, name) or describe_entry(one, compared.dim)
         except ValueError as error:
             raise ValueError(f"methods: {name}: {error}") from None
         lines += ["", f"[methods.{key(name)}]", *(f"{key(option)} = {value(given)}" for option, given in entry.items())]
     return "\n".join([*lines, ""])
 
 
+def describe_entry(one: Any, dim: int | None) -> dict[str, Any]:
+    """An entry as the table of an experiment file."""
+    from . import specs
+
+    entry = {"method": one.method} if isinstance(one.method, str) else renamed(one.method)
+    if one.quantizer is not None:
+        entry["quantizer"] = specs.simple(one.quantizer, dim)
+    return entry | {option: specs.simple(given, dim) for option, given in one.options}
+
+
 def renamed(method: Any) -> dict[str, Any]:
     """The entry of a method that is a function or a class."""
     from . import specs
 
-    if inspect.isfunction(method):
-        name = str(getattr(method, "__name__", ""))
+    if inspect.isfunction(method) or inspect.isclass(method):
+        name = given_name(method)
         if specs.METHODS.get(name) is not method:
             raise ValueError(f"expected a method of dqlab.algorithms, got {method!r}")
         return {"method": name}

@@ -6,16 +6,18 @@ import difflib
 import functools
 import inspect
 import re
-import warnings
 from collections.abc import Callable, Mapping, Sequence
-from numbers import Integral
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from .. import algorithms, clock, data, lattices, networks, problems, quantizers
 from .._jit._generic import given_name
-from ..algorithms._engine.entry_point import QUANTIZER
-from ..algorithms._engine.method import step
+from ..algorithms._engine.entry_point import OF_CLASSES, QUANTIZER
+from ..algorithms._engine.method import step  # noqa: F401  (released here)
+from ..algorithms.names import is_theory
+from ..streams import stream
+from . import preprocessing
+from .entries import MULTIPLIER
 
 GENERATED: dict[str, Callable[..., Any]] = {
     "random_spectrum": problems.random_spectrum,
@@ -39,12 +41,12 @@ OF_DATA: dict[str, Callable[..., Any]] = {
 }
 QUANTIZERS = {name: getattr(quantizers, name) for name in quantizers.__all__ if name[0].isupper()}
 PARTS = QUANTIZERS | {name: getattr(place, name) for place in (clock, networks) for name in place.__all__}
-METHODS: dict[str, Callable[..., Any]] = {
-    **{name: one for name, one in algorithms.ALGORITHMS.items() if "X0" not in inspect.signature(one).parameters},
-    **{name: one for name in algorithms.__all__ if (one := getattr(algorithms, name)) in step.classes},
+METHODS: dict[str, Callable[..., Any]] = {  # gossip averages given vectors, and has no problem to compare on
+    name: one for name, one in algorithms.METHODS.items() if "X0" not in inspect.signature(one).parameters
 }
+SYNONYMS = {"k": "kept", "workers": "nodes", "nodes": "workers"}  # where the parameter has only the second name
 NAMED = ("ranges", "method")  # options that a function of dqlab.algorithms can stand for
-OF_RUNS = ("x0", "ranges", "record", "link")  # options of `dqlab.run` for a class with `dqlab.method`
+OF_RUNS = OF_CLASSES  # options of `dqlab.run` for a class with `dqlab.method`
 WORDS = ("kind", "data", "file", "method", "quantizer")  # keys that recipes read themselves
 READING = tuple(name for name in inspect.signature(data.read).parameters if name != "path")
 
@@ -54,9 +56,9 @@ _INTEGERS = frozenset(
     "workers".split()
 )
 _REALS = frozenset(
-    "D L alpha bound centre clip covering_radius delta epsilon exponent fast gamma high kappa least lookahead low "
-    "mean minimiser momentum mu order p penalty points probability q radius rate ridge seconds share slow spacing "
-    "stepsize strength top trace x0".split()
+    "D L alpha bound centre clip concentration covering_radius delta epsilon exponent fast gamma high kappa least "
+    "lookahead low mean minimiser momentum mu order p penalty points probability q radius rate ridge seconds share "
+    "sizes slow spacing stepsize strength top trace x0".split()
 )
 
 
@@ -85,17 +87,19 @@ class Drawn(NamedTuple):
         return made(GENERATED[self.kind], self.options, ("problem",), {"rng": stream("problem")})
 
 
-def problem(entry: Mapping[str, Any], folder: Path | str = ".") -> Any:
+def problem(entry: Mapping[str, Any], folder: Path | str = ".", seed: int = 0) -> Any:
     """The problem that an entry describes, or a function that draws one for every trial.
 
     Parameters
     ----------
     entry : mapping
         ``kind`` and its options; with ``data``, the name of a data set, or ``file``, the path of one's own and the
-        options of `dqlab.data.read`. If ``nodes`` does not divide the number of rows, the last rows are dropped, with
-        a warning.
+        options of `dqlab.data.read`. Before the problem is built, ``binarise`` turns the targets into labels -1 and
+        +1, and ``normalise`` divides every column by its largest magnitude.
     folder : path-like
         The folder that relative paths start from.
+    seed : int
+        Of a random split of the rows, which ``deal`` or ``concentration`` asks for.
 
     Raises
     ------
@@ -127,22 +131,16 @@ def problem(entry: Mapping[str, Any], folder: Path | str = ".") -> Any:
             raise Unclear((*place, "file"), "no column to explain; say which it is, such as target = 'price'")
     else:
         found = told(lambda: data.load(options.pop("data")), (*place, "data"))
+    for key in [key for key in options if plain(key) in preprocessing.STEPS]:
+        if not isinstance(wanted := options.pop(key), bool):
+            raise Unclear((*place, key), f"expected true or false, got {wanted!r}")
+        if wanted:
+            found = told(functools.partial(preprocessing.STEPS[plain(key)], found), (*place, key))
     first, second, *others = inspect.signature(OF_DATA[kind]).parameters
-    if "nodes" in others:
-        found = _drop_remainder(found, next((value for key, value in options.items() if plain(key) == "nodes"), None))
+    # An rng alone would shuffle the rows, and change the results of files that ask for no particular split.
+    if "rng" in others and {"deal", "concentration"} & set(map(plain, options)):
+        options["rng"] = stream(seed, "split")
     return made(OF_DATA[kind], options, place, {first: found.X, second: found.y})
-
-
-def _drop_remainder(found: data.Dataset, nodes: Any) -> data.Dataset:
-    """The data without the last rows that keep `nodes` from dividing their number; a file cannot slice them itself."""
-    rows = found.X.shape[0]
-    # The problem itself refuses an invalid number of nodes, and data without targets.
-    if found.y is None or not isinstance(nodes, Integral) or not 0 < int(nodes) < rows or not rows % int(nodes):
-        return found
-    each, extra = divmod(rows, int(nodes))
-    note = f"{found.name}: dropped the last {extra} of {rows} rows, so that each of {nodes} nodes gets {each}"
-    warnings.warn(note, stacklevel=3)
-    return found._replace(X=found.X[:-extra], y=found.y[:-extra])
 
 
 def method(
@@ -175,6 +173,8 @@ def method(
     name = named(options.pop("method", place[-1]), METHODS, (*place, "method"))
     chosen, known = METHODS[name], {"dim": held.dim, "bound": getattr(held, "bound", 1.0)}
     known |= {} if stepsize is None else {"stepsize": stepsize}
+    known |= {"nodes": int(problems.workers(held))} if "mixing" in map(plain, options) else {}
+    multiplier = {plain(key): options.pop(key) for key in list(options) if plain(key) == MULTIPLIER}
     quantizer = options.pop("quantizer", None)
     if isinstance(quantizer, list):
         quantizer = [part(one, (*place, "quantizer"), QUANTIZERS, known) for one in quantizer]
@@ -183,7 +183,7 @@ def method(
     if isinstance(chosen, type):
         _refuse_text(options.get("x0"), inspect.Parameter("x0", inspect.Parameter.KEYWORD_ONLY), (*place, "x0"))
         of_run = {key: built(options.pop(key), key, place, known) for key in OF_RUNS if key in options}
-        return made(chosen, options, place, known), quantizer, of_run
+        return made(chosen, options, place, known), quantizer, of_run | multiplier
     over = [key for key in QUANTIZER if key in inspect.signature(chosen).parameters]
     needs = [key for key in over if inspect.signature(chosen).parameters[key].default is inspect.Parameter.empty]
     if quantizer is None and needs:
@@ -191,7 +191,7 @@ def method(
     if quantizer is not None and not over:
         raise Unclear((*place, "quantizer"), f"{name} sends numbers as they are, and takes none")
     first = next(iter(inspect.signature(chosen).parameters))
-    return name, quantizer, checked(chosen, options, place, {first, *over, "steps", "seed"}, known)
+    return name, quantizer, checked(chosen, options, place, {first, *over, "steps", "seed"}, known) | multiplier
 
 
 def part(entry: Any, place: Sequence[str], among: Mapping[str, Any], known: Mapping[str, Any]) -> Any:
@@ -228,6 +228,10 @@ def checked(
     found: dict[str, Any] = {}
     for key, value in options.items():
         name = next((name for name in free if plain(name) == plain(key)), None)
+        if name is None and SYNONYMS.get(plain(key)) in free:
+            name = SYNONYMS[plain(key)]
+        if name in found:
+            raise Unclear((*place, key), f"is another name for {name}; give only one of them")
         if name is None:
             listed = [name for name in free if name not in known]
             all_of_them = f"It takes {', '.join(listed)}" if listed else "It takes none"
@@ -246,6 +250,8 @@ def _refuse_text(value: Any, parameter: inspect.Parameter, place: Sequence[str])
     if isinstance(value, (list, tuple)):
         for element in value:
             _refuse_text(element, parameter, place)
+    elif is_theory(value) and parameter.name == "stepsize":
+        return
     elif isinstance(value, str) and (expected := _describe_type(parameter)):
         hint = "; write it without quotes" if re.fullmatch(r"[-+.\d][-+.\d_eE]*|inf|true|false", value) else ""
         raise Unclear(place, f"expected {expected}, got {value!r}{hint}")
@@ -267,6 +273,10 @@ def _describe_type(parameter: inspect.Parameter) -> str:
 def built(value: Any, name: str, place: Sequence[str], known: Mapping[str, Any]) -> Any:
     """The value of an option: a table becomes the object that it describes, and some names become functions."""
     inside = (*place, name)
+    if name == "mixing" and isinstance(value, (Mapping, str)):
+        return build_mixing(value, inside, known)
+    if name == "downlink" and isinstance(value, (Mapping, str)):
+        return part(value, inside, QUANTIZERS, known)
     if isinstance(value, Mapping):
         return part({"kind": "Link", **value} if name == "link" else value, inside, PARTS, known)
     if name == "lattice":
@@ -275,6 +285,13 @@ def built(value: Any, name: str, place: Sequence[str], known: Mapping[str, Any])
         functions = {key: one for key in algorithms.__all__ if inspect.isfunction(one := getattr(algorithms, key))}
         return functions[named(value, functions, inside)]
     return value
+
+
+def build_mixing(entry: Any, place: Sequence[str], known: Mapping[str, Any]) -> Any:
+    """A mixing matrix from the entry of its weights, or of a graph, which then gets Metropolis weights."""
+    # A random graph is part of the entry: the same in every trial, and for every seed.
+    found = part(entry, place, PARTS, {**known, "rng": stream(0, "graph")})
+    return found if isinstance(found, networks.Mixing) else told(lambda: networks.metropolis_weights(found), place)
 
 
 def told(work: Callable[[], Any], place: Sequence[str], takes: Mapping[str, Any] | None = None) -> Any:

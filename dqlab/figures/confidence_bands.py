@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import numpy as np
 
 from ._style import _SPARE, Line, line, style
-from .plots import _name_curves, _plain_ticks, canvas
+from .plots import _name_curves, _plain_ticks, canvas, legend
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
@@ -18,7 +18,7 @@ LEAST = 1e-14  # below it, rounding errors are drawn
 
 
 class Curve(NamedTuple):
-    """The share of the initial error that was left, against what a method had spent: the mean, and its confidence band."""
+    """A method's error against its cost: the mean, and its confidence band."""
 
     cost: np.ndarray
     left: np.ndarray
@@ -26,7 +26,15 @@ class Curve(NamedTuple):
     high: np.ndarray
 
 
-def curves(frame: Any, points: int = 200) -> dict[str, Curve]:
+class Quantity(NamedTuple):
+    """What the vertical axis shows."""
+
+    title: str = "relative error"
+    start: float = 1.0  # the size of the initial value, which sets the visible range
+    logarithmic: bool = True
+
+
+def curves(frame: Any, points: int = 200, *, absolute: bool = False, logarithmic: bool = True) -> dict[str, Curve]:
     """A curve for every method of a comparison: geometric means over trials, with 95 % confidence bands.
 
     Parameters
@@ -35,6 +43,10 @@ def curves(frame: Any, points: int = 200) -> dict[str, Curve]:
         With columns ``method``, ``cost`` and ``left``, one row per trial.
     points : int
         Number of points of each curve.
+    absolute : bool
+        Whether to multiply ``left`` by the column ``scale``.
+    logarithmic : bool
+        False gives arithmetic means, for values that may be negative.
 
     Examples
     --------
@@ -49,17 +61,14 @@ def curves(frame: Any, points: int = 200) -> dict[str, Curve]:
     found = {}
     for name, trials in frame.groupby("method", sort=False):
         at = np.linspace(0, min(cost[-1] for cost in trials.cost), points)
-        each = np.array(
-            [
-                np.interp(at, cost, np.log10(np.clip(left, 1e-300, 1e300)))
-                for cost, left in zip(trials.cost, trials.left, strict=True)
-            ]
-        )
+        values = [np.clip(left, -1e300, 1e300) for left in (trials.left * trials.scale if absolute else trials.left)]
+        if logarithmic:
+            values = [np.log10(np.maximum(left, 1e-300)) for left in values]
+        each = np.array([np.interp(at, cost, left) for cost, left in zip(trials.cost, values, strict=True)])
         mean, n = each.mean(axis=0), len(each)
         half = stdtrit(n - 1, 0.975) * each.std(axis=0, ddof=1) / np.sqrt(n) if n > 1 else np.zeros(points)
-        found[str(name)] = Curve(
-            at, 10**mean, 10 ** np.clip(mean - half, -300, 300), 10 ** np.clip(mean + half, -300, 300)
-        )
+        band = mean, mean - half, mean + half
+        found[str(name)] = Curve(at, *(10 ** np.clip(one, -300, 300) if logarithmic else one for one in band))
     return found
 
 
@@ -74,8 +83,24 @@ def apart(name: str, taken: set[Line]) -> Line:
     return look
 
 
+def choose_looks(names: Collection[str]) -> dict[str, Line]:
+    """A look for every curve. "X, theory" and "X, tuned" share a colour, and the former is dashed."""
+    taken: set[Line] = set()
+    partners = {name: name.removesuffix(", theory") + ", tuned" for name in names if name.endswith(", theory")}
+    partners = {name: tuned for name, tuned in partners.items() if tuned in names}
+    looks = {name: apart(name, taken) for name in names if name not in partners}
+    for name, tuned in partners.items():
+        looks[name] = looks[tuned]._replace(dash="dashed", filled=False)
+        looks[tuned] = looks[tuned]._replace(dash="solid")
+    return looks
+
+
 def bands(
-    drawn: Mapping[str, Iterable[Any]], unit: str = "bits", limits: Mapping[str, tuple[Any, Any]] | None = None
+    drawn: Mapping[str, Iterable[Any]],
+    unit: str = "bits",
+    limits: Mapping[str, tuple[Any, Any]] | None = None,
+    *,
+    quantity: Quantity | None = None,
 ) -> Figure:
     """A figure of curves with their bands, in the project's style.
 
@@ -87,34 +112,53 @@ def bands(
         What the horizontal axis counts.
     limits : mapping, optional
         Theory: a label, and a curve (cost, left).
+    quantity : Quantity, optional
+        What the vertical axis shows; by default a relative error, on a logarithmic scale.
 
     Examples
     --------
     >>> bands({"GD": ([0, 1, 2], [1, 0.1, 0.01], [1, 0.08, 0.005], [1, 0.12, 0.02])}).axes[0].get_yscale()
     'log'
     """
+    title, start, logarithmic = quantity or Quantity()
+    least = LEAST * start if logarithmic else -np.inf
     figure, axes = canvas()
-    taken: set[Line] = set()
+    looks = choose_looks(drawn)
     named = []
     with style():
         for number, (name, curve) in enumerate(drawn.items()):
             cost, left, low, high = (np.asarray(values, float) for values in curve)
-            seen = left > LEAST
+            seen = left > least
             gap = max(1, left.size // 6)
-            look = apart(name, taken).keywords()
+            look = looks[name].keywords()
             marks = (number * gap // max(2, len(drawn)), gap)
             named.append((name, axes.plot(cost[seen], left[seen], label=name, zorder=3, markevery=marks, **look)[0]))
-            around = np.clip(low, LEAST, None)[seen], np.clip(high, LEAST, 1e3)[seen]
+            around = np.clip(low, least, None)[seen], np.clip(high, least, 1e3 * start if logarithmic else None)[seen]
             axes.fill_between(cost[seen], *around, color=look["color"], alpha=0.22, linewidth=0)
         for name, (cost, left) in (limits or {}).items():
-            seen = np.asarray(left) > LEAST
+            seen = np.asarray(left) > least
             look = {"color": "#808080", "linestyle": "dotted", "linewidth": 2.2}
             named.append((name, axes.plot(np.asarray(cost)[seen], np.asarray(left)[seen], zorder=2, **look)[0]))
-        axes.set_yscale("log")
-        axes.set_ylim(top=min(axes.get_ylim()[1], 30.0))
+        if logarithmic:
+            axes.set_yscale("log")
+            axes.set_ylim(top=min(axes.get_ylim()[1], 30.0 * start))
         axes.margins(x=0.02)
         axes.set_xlabel(COSTS[unit])
-        axes.set_title("share of the first error that is left")
+        axes.set_title(title)
         _plain_ticks(axes, unit)
-        _name_curves(figure, axes, named)
+        if logarithmic:
+            _name_curves(figure, axes, named)
+        else:
+            _make_linear(axes)
+            legend(figure, named)
     return figure
+
+
+def _make_linear(axes: Any) -> None:
+    """Give the vertical axis linear ticks, and a range that a diverging run does not dominate."""
+    axes.set_yscale("linear")
+    drawn = [values for curve in axes.get_lines() if (values := np.asarray(curve.get_ydata(), float)).size]
+    if drawn:
+        first, lowest = max(values[0] for values in drawn), min(values.min() for values in drawn)
+        if np.isfinite(span := first - lowest) and span > 0:
+            axes.set_ylim(lowest - 0.05 * span, min(axes.get_ylim()[1], first + span))

@@ -173,7 +173,12 @@ def test_files_are_read_as_people_bring_them(race, change):
         ("TopK", "TopC", "line 16: methods.EF21.quantizer.kind: unknown 'TopC'; did you mean 'TopK'"),
         ("stepsize = 0.05", "stepsize = 0.05\nseed = 3", "line 16: methods.EF21.seed"),
         ("0.05", "'0.1'", "line 15: methods.EF21.stepsize: expected a number, got '0.1'; write it without quotes"),
-        ("0.05", "'theory'", "line 15: methods.EF21.stepsize: expected a number, got 'theory'"),
+        ("0.05", "'theroy'", "line 15: methods.EF21.stepsize: expected a number, got 'theroy'"),
+        ("0.05", "0.05\nmultiplier = 2", "line 16: methods.EF21.multiplier: multiplies the theoretical step size"),
+        ("0.05", "'theory'\nmultiplier = [1, 0]", "line 16: methods.EF21.multiplier: expected"),
+        ("kept = 2", "kept = 2, k = 3", "quantizer.k: is another name for kept"),
+        ("trials = 2", "metric = 'speed'", "line 3: metric: expected one of 'distance', 'gap'"),
+        ("trials = 2", "extend = 'no'", "line 3: extend: expected true or false"),
         ("0.05", "0.05\nx0 = ['0', '0']", "line 16: methods.EF21.x0: expected a number, got '0'"),
         ("0.05", "0.05\nlink = { up = '1e6' }", "line 16: methods.EF21.link.up: expected a number, got '1e6'"),
         ('"TopK", kept = 2', '"SplitLq", q = 4, sharp = "false"', "sharp: expected true or false, got 'false'"),
@@ -201,21 +206,21 @@ def test_a_file_of_data_of_ones_own_lies_beside_the_experiment(race, monkeypatch
     assert compared.table().left.iloc[0] < 0.1 and str(race.with_name("own.csv")) in compared.toml()
 
 
-def test_rows_that_do_not_divide_among_the_nodes_are_dropped_with_a_note(race):
+def test_rows_that_do_not_divide_among_the_nodes_are_all_used(race):
     race.with_name("own.svm").write_text("".join(f"{(-1) ** i} 1:{i % 5 + 1} 2:{i % 3 + 1}\n" for i in range(43)))
     problem = (
         "kind = 'DecentralisedLogistic'\nfile = 'own.svm'\nnodes = 20\nstrength = 0.1\nindex_base = 0\nn_features = 4"
     )
     race.write_text(f"budget = 2\nunit = 'steps'\ntrials = 1\n[problem]\n{problem}\n[methods.gd]\n")
-    assert said("run", race).count("own: dropped the last 3 of 43 rows, so that each of 20 nodes gets 2") == 1
-    with pytest.warns(UserWarning, match="dropped the last 3"):
-        built = recipes.problem(tomllib.loads(problem))
-    assert (built.dim, built.samples) == (4, 2)
+    assert "dropped" not in said("run", race)
+    built = recipes.problem(tomllib.loads(problem))
+    assert (built.dim, built.nodes, built.y.size) == (4, 20, 43)
 
 
 def test_step_sizes_are_tuned_for_methods_that_name_none(race):
     race.write_text(RACE.replace("stepsize = 0.05", "").replace("budget", "stepsizes = [1e-4, 0.03]\nbudget", 1))
-    assert experiment_files.read(race).run(progress=False).stepsizes["EF21"] == 0.03
+    with pytest.warns(UserWarning, match="edge of the grid"):
+        assert experiment_files.read(race).run(progress=False).stepsizes["EF21"] == 0.03
     race.write_text(RACE.replace("budget", "stepsizes = []\nbudget", 1))
     assert experiment_files.read(race).run(progress=False).stepsizes == {}
 
@@ -230,6 +235,8 @@ def test_what_a_message_costs():
     every = said("bits", "--dim", "1_000")
     assert "TernGrad" in every and "64,000 bits (8 kB), 64 a number, 1 times fewer" in every
     assert said("bits", "topk", "kept=1e2", "--dim", "1e6") == said("bits", "topk", "kept=100", "--dim", "1000000")
+    assert said("bits", "randk", "k=5", "--dim", "50") == said("bits", "randk", "kept=5", "--dim", "50")
+    assert said("bits", "qsgd", "levels=4", "--dim", "50").startswith("LowPrecision")
     assert "did you mean 'RATQ'" in said("bits", "ratk", "--dim", "10", code=2)
     assert "expected a whole number >= 1" in said("bits", "ratq", "--dim", "1.5", code=2)
     assert "such as levels=16" in said("bits", "ratq", "levels", "--dim", "10", code=2)
@@ -239,7 +246,8 @@ def test_the_list_has_every_name_that_files_can_use():
     everything = said("list")
     for names in (recipes.METHODS, recipes.QUANTIZERS, recipes.GENERATED, recipes.OF_DATA, dq.data.names().index):
         assert [name for name in names if f"  {name} " not in everything and f"  {name}\n" not in everything] == []
-    assert "TopK  kept" in said("list", "QUANTIZERS") and "dq_gd" not in said("list", "quantizers")
+    assert "Also called QSGD" in everything and "  CUQ " in everything
+    assert "TopK  kept (or k)" in said("list", "QUANTIZERS") and "dq_gd" not in said("list", "quantizers")
 
 
 def test_the_chapters_are_written_once(tmp_path):

@@ -1,0 +1,130 @@
+"""The entries of a comparison: a method, its quantizer and its options, under a name."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, NamedTuple
+
+import numpy as np
+
+from .. import _checks
+from .._jit._generic import given_name
+from ..algorithms.names import THEORY, find_method, is_theory, prescribe
+
+MULTIPLIER = "multiplier"  # an option of an entry, which `dqlab.run` never sees
+
+
+class Entry(NamedTuple):
+    """One entry of a comparison: a method, its quantizer, and its options."""
+
+    method: Any
+    quantizer: Any = None
+    options: tuple[tuple[str, Any], ...] = ()
+
+    def with_stepsize(self, stepsize: float) -> Entry:
+        """The same with another step size."""
+        if isinstance(self.method, tuple):
+            return self._replace(method=self.method._replace(stepsize=stepsize))  # type: ignore[attr-defined]
+        return set_option(self, "stepsize", stepsize)
+
+
+def set_option(entry: Entry, name: str, value: Any) -> Entry:
+    """The entry with an option added or replaced."""
+    return entry._replace(options=tuple((dict(entry.options) | {name: value}).items()))
+
+
+def find_function(entry: Entry) -> Callable[..., Any] | None:
+    """The function that an entry runs; None if its method is a class."""
+    method = _look_up(entry.method)
+    return method if inspect.isfunction(method) else None
+
+
+def _look_up(method: Any) -> Any:
+    """The function or class for a name; an unknown name is left to `dqlab.run`, which reports it."""
+    try:
+        return find_method(method) if isinstance(method, str) else method
+    except ValueError:
+        return method
+
+
+def uses_theory(entry: Entry) -> bool:
+    """Whether the entry asks for the theoretical step size."""
+    return is_theory(dict(entry.options).get("stepsize", getattr(entry.method, "stepsize", None)))
+
+
+def list_multipliers(entry: Entry) -> list[float]:
+    """The multiples of the theoretical step size that an entry asks for; empty if it has none."""
+    given = dict(entry.options).get(MULTIPLIER)
+    if given is None:
+        return []
+    if not uses_theory(entry):
+        raise ValueError(f'{MULTIPLIER}: multiplies the theoretical step size; give stepsize = "{THEORY}" with it')
+    values = [_checks.positive(one, MULTIPLIER) for one in (given if np.ndim(given) else [given])]
+    if not values:
+        raise ValueError(f"{MULTIPLIER}: expected at least one number, got none")
+    return values
+
+
+def apply_multiplier(entry: Entry, problem: Any) -> Entry:
+    """The entry as `dqlab.run` takes it: its (first) multiplier is replaced by the step size that results."""
+    multipliers = list_multipliers(entry)
+    options = {name: value for name, value in entry.options if name != MULTIPLIER}
+    entry = entry._replace(options=tuple(options.items()))
+    if not multipliers:
+        return entry
+    method = _look_up(entry.method)
+    if isinstance(method, tuple):
+        method, options = type(method), method._asdict()  # type: ignore[attr-defined]
+    given = {name: options[name] for name in getattr(method, "_fields", ()) if not is_theory(options.get(name, THEORY))}
+    prescribed = prescribe(method, problem, entry.quantizer, **given)
+    if "stepsize" not in prescribed:
+        raise ValueError(f"{MULTIPLIER}: {name_method(method)} derives its step size itself; tune it with stepsizes")
+    return entry.with_stepsize(multipliers[0] * prescribed["stepsize"])
+
+
+def name_method(method: Any) -> str:
+    """The name of a method, however it is given."""
+    return method if isinstance(method, str) else getattr(method, "__name__", given_name(type(method)))
+
+
+def named(
+    methods: Mapping[str, Any] | Sequence[Any], example: Callable[[], Any] | None = None, stepsize: float | None = None
+) -> dict[str, Entry]:
+    """All entries by name; `example` returns a problem, which entries that are dicts need."""
+
+    def made(name: str, one: Any) -> Any:
+        if not isinstance(one, Mapping) or example is None:
+            return one
+        from . import specs
+
+        return specs.method(one, example(), ("methods", name), stepsize)
+
+    if isinstance(methods, Mapping):
+        methods = {str(name): made(str(name), one) for name, one in methods.items()}
+    else:
+        methods = [made(str(place), one) for place, one in enumerate(methods)]
+        names = [label(Entry(*as_tuple(one))) for one in methods]
+        if len(set(names)) < len(names):
+            raise ValueError(
+                f"methods: several are called {max(names, key=names.count)!r}; a dict gives them names of their own"
+            )
+        methods = dict(zip(names, methods, strict=True))
+    entries = {}
+    for name, one in methods.items():
+        entry = Entry(*as_tuple(one))
+        entries[name] = entry._replace(options=tuple(dict(entry.options or {}).items()))
+    if not entries:
+        raise ValueError("methods: expected at least one")
+    return entries
+
+
+def as_tuple(one: Any) -> tuple[Any, ...]:
+    """(method, quantizer, options), as far as given; a NamedTuple is a method alone."""
+    return tuple(one) if type(one) in (tuple, list) else (one,)
+
+
+def label(entry: Entry) -> str:
+    """A name for an entry without one."""
+    method = name_method(entry.method)
+    return method if entry.quantizer is None else f"{method}, {entry.quantizer}"

@@ -1,0 +1,189 @@
+"""The metrics of a comparison: which one applies, what a run must record for it, and how its values are scored."""
+
+from __future__ import annotations
+
+import inspect
+import math
+from collections.abc import Collection, Mapping
+from typing import Any
+
+import numpy as np
+
+from .. import _checks
+from ..problems import gradient, query, value
+from .entries import Entry, find_function, set_option
+
+TITLES = {
+    "distance": "relative distance to the minimiser",
+    "gap": "optimality gap f(x) \N{MINUS SIGN} f*",
+    "loss": "loss f(x)",
+    "gradient_norm": "squared gradient norm",
+}
+METRICS = tuple(TITLES)
+UNDERSHOOT = 1e-6  # of the initial gap: a run that gets further below f* shows that f* is wrong
+
+
+def knows_minimiser(problem: Any) -> bool:
+    """Whether the problem has a minimiser; an unknown one is absent, empty or None."""
+    minimiser = getattr(problem, "minimiser", None)
+    return minimiser is not None and np.size(minimiser) > 0
+
+
+def knows_minimum(problem: Any) -> bool:
+    """Whether f* is available without a solver."""
+    return _stored_minimum(problem) is not None or knows_minimiser(problem)
+
+
+def _stored_minimum(problem: Any) -> float | None:
+    minimum = getattr(problem, "minimum", None)
+    return float(minimum) if isinstance(minimum, (int, float, np.number)) and np.isfinite(minimum) else None
+
+
+def _list_parameters(entry: Entry) -> Mapping[str, inspect.Parameter]:
+    function = find_function(entry)
+    return inspect.signature(function).parameters if function else {}
+
+
+def _is_proximal(entry: Entry) -> bool:
+    """Whether the method minimises f plus an l1 penalty; its runs record neither distances nor gradients."""
+    return {"penalty", "uplink"} <= set(_list_parameters(entry))
+
+
+def _read_penalty(entry: Entry) -> float:
+    """The weight of the l1 penalty that the entry adds to f."""
+    options = dict(entry.options)
+    applies = _is_proximal(entry) and (options.get("penalise") is None or np.any(options["penalise"]))
+    return options.get("penalty", 0) if applies else 0
+
+
+def default_metric(entries: Collection[Entry], problem: Any) -> str:
+    """The metric of a comparison that names none."""
+    if any(_is_proximal(entry) for entry in entries):
+        return "loss"
+    if query.has(problem) and knows_minimum(problem) and any(find_function(entry) for entry in entries):
+        return "gap"  # an oracle's minimiser need not be unique, and the theorems bound the gap
+    if knows_minimiser(problem):
+        return "distance"
+    return "gap" if knows_minimum(problem) else "loss"
+
+
+def choose_metric(metric: str | None, entries: Mapping[str, Entry], problem: Any) -> str:
+    """The metric of a comparison, after a check that the problem and every entry have it."""
+    chosen = default_metric(entries.values(), problem) if metric is None else _checks.choice(metric, "metric", METRICS)
+    _check_problem(chosen, problem)
+    _check_entries(chosen, entries)
+    if metric is None and not knows_minimiser(problem):
+        others = " or ".join(repr(name) for name in METRICS[1:] if name != chosen)
+        _checks.warn(
+            f"metric: the problem does not know its minimiser, so the metric is {chosen!r}; or choose {others}"
+        )
+    return chosen
+
+
+def _check_problem(metric: str, problem: Any) -> None:
+    if metric == "distance" and not knows_minimiser(problem):
+        raise ValueError(
+            "metric: 'distance' needs the minimiser, which the problem does not know; "
+            "choose 'gap', 'loss' or 'gradient_norm'"
+        )
+    if metric == "gradient_norm" and not gradient.has(problem):
+        raise ValueError(
+            "metric: 'gradient_norm' needs exact gradients, which the problem lacks; choose 'gap' or 'loss'"
+        )
+
+
+def _check_entries(metric: str, entries: Mapping[str, Entry]) -> None:
+    penalties = {name: _read_penalty(one) for name, one in entries.items()}
+    for name in (name for name, one in entries.items() if _is_proximal(one)):
+        if metric in ("distance", "gradient_norm"):
+            raise ValueError(f"metric: the method of {name!r} does not record {metric!r}; choose 'loss'")
+        if metric == "gap" and penalties[name]:
+            raise ValueError(f"metric: {name!r} adds an l1 penalty to f, so f* is not its minimum; choose 'loss'")
+    if len(set(penalties.values())) > 1:
+        listed = ", ".join(f"{name!r} has {penalty}" for name, penalty in penalties.items())
+        raise ValueError(f"methods: expected one objective, but the l1 penalties differ: {listed}")
+
+
+def request_history(entry: Entry, metric: str) -> Entry:
+    """The entry with the options that make its run record the metric."""
+    if metric == "distance":
+        return entry
+    parameters, options = _list_parameters(entry), dict(entry.options)
+    if "record_slope" in parameters:
+        return set_option(entry, "record_slope", True) if metric == "gradient_norm" else entry
+    if "record" in parameters and not isinstance(parameters["record"].default, str):
+        return entry  # here `record` selects steps, and the loss is always recorded
+    needed, recorded = "slope" if metric == "gradient_norm" else "loss", options.get("record", "loss")
+    recorded = (recorded,) if isinstance(recorded, str) else tuple(recorded)
+    return entry if needed in recorded else set_option(entry, "record", (*recorded, needed))
+
+
+def read_history(finished: Any, metric: str, problem: Any, minimum: float | None = None) -> np.ndarray:
+    """The metric at the recorded steps of a run; `minimum` is f*, if the problem does not know it."""
+    if metric == "gap" and hasattr(finished, "gaps"):
+        return np.asarray(finished.gaps)
+    loss = "objective" if hasattr(finished, "objective") else "loss"
+    history = getattr(finished, {"distance": "distance", "gradient_norm": "slope"}.get(metric, loss), None)
+    if history is None or not np.size(history) or np.isnan(history[0]):
+        raise ValueError(f"metric: the run of {finished.name} has not recorded {metric!r}; choose another metric")
+    if metric != "gap":
+        return np.asarray(history)
+    minimum = _stored_minimum(problem) if minimum is None else minimum
+    return subtract_minimum(history, value(problem, problem.minimiser) if minimum is None else minimum)
+
+
+def subtract_minimum(losses: np.ndarray, minimum: float) -> np.ndarray:
+    """f - f*, no smaller than the rounding error of f*."""
+    gaps, rounding = losses - minimum, np.finfo(float).eps * abs(minimum)
+    if np.nanmin(gaps) < -UNDERSHOOT * abs(gaps[0]) - 100 * rounding:
+        raise ValueError(
+            f"metric: a run reached f = {np.nanmin(losses):.9g}, below f* = {minimum:.9g}, so that is not the global "
+            "minimum; choose 'loss' or 'gradient_norm'"
+        )
+    return np.maximum(gaps, rounding)
+
+
+def summarise_history(cost: np.ndarray, history: np.ndarray, accuracy: float) -> dict[str, Any]:
+    """The outputs of one trial."""
+    scale = abs(float(history[0])) or 1.0
+    left = history / scale
+    reached = np.flatnonzero(left <= accuracy)
+    return {
+        "log_error": float(np.log10(max(left[-1], 1e-300))) if np.isfinite(left[-1]) else math.inf,
+        "needed": float(cost[reached[0]]) if reached.size else math.inf,
+        "cost": cost.astype(float),
+        "left": left,
+        "scale": scale,
+    }
+
+
+def read_metric(frame: Any) -> str | None:
+    """The one metric of a frame of trials; None if none is recorded."""
+    found = sorted(frame["metric"].dropna().unique()) if "metric" in frame else []
+    if len(found) > 1:
+        raise ValueError(f"metric: the trials used {' and '.join(map(repr, found))}; name one that every problem has")
+    return str(found[0]) if found else None
+
+
+def is_signed(frame: Any) -> bool:
+    """Whether the trials have losses that are negative or start at 0, so that their ratios mean nothing."""
+    return read_metric(frame) == "loss" and any(left[0] <= 0 or (left < 0).any() for left in frame["left"])
+
+
+def list_finals(frame: Any) -> Any:
+    """The final value of the metric in every row; infinite if the run diverged."""
+    finals = frame["left"].map(lambda left: left[-1]) * frame["scale"]
+    return finals.where(np.isfinite(finals), np.inf)
+
+
+def score_runs(frame: Any) -> Any:
+    """A score for every row: lower is better, and positive means worse than at the start.
+
+    This is the decimal logarithm of the relative error. For signed losses it is the change of the loss, in units of the
+    largest decrease in the frame.
+    """
+    if not is_signed(frame):
+        return frame["log_error"]
+    starts = frame["left"].map(lambda left: left[0]) * frame["scale"]
+    changes = list_finals(frame) - starts.groupby(frame["trial"]).transform("max")
+    return changes / (-changes.min() if changes.min() < 0 else 1.0)

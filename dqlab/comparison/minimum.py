@@ -1,0 +1,101 @@
+"""Compute f* for problems that know neither it nor their minimiser."""
+
+from __future__ import annotations
+
+import math
+import threading
+from typing import Any
+
+import numpy as np
+
+from ..problems import gradient, value
+from ..streams import stream
+
+ITERATIONS = 10_000
+RESTARTS = 3
+TOLERANCE = 1e-6  # of the initial gradient norm; the error of f* is of the order of its square
+REMEDY = "give the problem its minimiser, or choose the metric 'loss' or 'gradient_norm'"
+
+
+class Minima:
+    """f* of a comparison's problems, each computed once: of the one problem, or of the problem of every trial."""
+
+    def __init__(self, fixed: float | None = None) -> None:
+        self._fixed = fixed
+        self._by_trial: dict[Any, float] = {}
+        self._lock = threading.Lock()
+
+    @classmethod
+    def start(cls, problem: Any, trial: Any = None) -> Minima:
+        """Solve the first problem now, so that a failure is raised before any run; `trial` has drawn it, if any."""
+        if trial is None:
+            return cls(compute_minimum(problem))
+        minima = cls()
+        minima.find(problem, trial)
+        return minima
+
+    def find(self, problem: Any, trial: Any) -> float:
+        """f* of the problem that the stream `trial` has drawn."""
+        if self._fixed is not None:
+            return self._fixed
+        with self._lock:
+            if trial not in self._by_trial:
+                self._by_trial[trial] = compute_minimum(problem)
+            return self._by_trial[trial]
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        # The cache stays out of a store's fingerprint; other processes solve their drawn problems themselves.
+        return Minima, (self._fixed,)
+
+
+def compute_minimum(problem: Any) -> float:
+    """f*, by L-BFGS until rounding stops it. Of a nonconvex problem this is a local minimum.
+
+    Raises
+    ------
+    ValueError
+        If the problem has no gradient, or the solver finds no stationary point.
+
+    Examples
+    --------
+    >>> import dqlab as dq
+    >>> X, y = [[1.0], [1.0], [1.0]], [1.0, 1.0, -1.0]
+    >>> round(compute_minimum(dq.problems.DecentralisedLogistic.from_data(X, y, nodes=1, strength=0)), 9)
+    0.636514168
+    """
+    from threadpoolctl import threadpool_limits
+
+    if not gradient.has(problem):
+        raise ValueError(f"metric: 'gap' needs f*, which cannot be computed without exact gradients; {REMEDY}")
+    x = np.zeros(problem.dim)
+    if not gradient(problem, x).any():  # 0 may be a saddle point, as it is for a neural network
+        x = 0.1 * stream(0, "minimum").standard_normal(problem.dim)
+    with threadpool_limits(1, "blas"), np.errstate(all="ignore"):  # one thread: the same f* on any number of cores
+        initial = np.linalg.norm(gradient(problem, x))
+        for _ in range(RESTARTS):
+            x, exhausted = _descend(problem, x)
+            minimum, slope = _evaluate(problem, x)
+            if math.isfinite(minimum) and np.linalg.norm(slope) <= TOLERANCE * initial:
+                return minimum
+            if exhausted:  # a restart helps only after a failed line search
+                break
+        raise ValueError(
+            f"metric: 'gap' needs f*, but L-BFGS stopped at f = {minimum:.6g} with a gradient norm of "
+            f"{np.linalg.norm(slope):.1e} ({initial:.1e} at the start). The objective may be unbounded, nonsmooth or "
+            f"badly scaled, or its gradient wrong; {REMEDY}"
+        )
+
+
+def _descend(problem: Any, x: np.ndarray) -> tuple[np.ndarray, bool]:
+    """Where L-BFGS stops, and whether it has used all its iterations."""
+    from scipy.optimize import minimize
+
+    options = {"maxiter": ITERATIONS, "maxfun": 2 * ITERATIONS, "maxcor": 30, "ftol": 0.0, "gtol": 0.0}
+    found = minimize(lambda x: _evaluate(problem, x), x, jac=True, method="L-BFGS-B", options=options)
+    return found.x, found.status == 1
+
+
+def _evaluate(problem: Any, x: np.ndarray) -> tuple[float, np.ndarray]:
+    if not np.isfinite(x).all():
+        return math.inf, np.full(x.size, math.inf)
+    return value(problem, x), np.asarray(gradient(problem, x), float)

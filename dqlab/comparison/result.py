@@ -1,0 +1,260 @@
+"""The result of a comparison: its table, its figure, and the files that repeat it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from ..figures.confidence_bands import COSTS, Curve, Quantity, bands, curves
+from ..lab.results import Sweep
+from . import export as scripts
+from . import metrics, ranking
+from .entries import Entry
+
+
+@dataclass(frozen=True, eq=False)
+class Comparison:
+    """The result of `compare`.
+
+    Attributes
+    ----------
+    sweep : dqlab.lab.Sweep
+        Every method in every trial. ``needed`` is the cost of reaching the accuracy; ``cost`` and ``left`` are the
+        whole curves, and ``left * scale`` is the metric itself.
+    stepsizes : dict
+        The tuned step sizes, by method.
+    metric : {"distance", "gap", "loss", "gradient_norm"} or None
+        What was compared; None for results of a release that did not record it.
+    multipliers : dict
+        The tuned multiples of the theoretical step size, by method.
+    edges : dict
+        "smallest" or "largest" for every method whose tuned value is at that edge of its grid.
+    """
+
+    sweep: Sweep
+    entries: dict[str, Entry]
+    problem: Any
+    budget: float
+    unit: str
+    accuracy: float
+    stepsizes: dict[str, float]
+    seed: int
+    metric: str | None = None
+    multipliers: dict[str, float] = field(default_factory=dict)
+    edges: dict[str, str] = field(default_factory=dict)
+    specs: Mapping[str, Any] = field(default_factory=dict, repr=False)  # the entries that were given as dicts
+
+    @classmethod
+    def read(cls, path: Any) -> Comparison:
+        """A comparison from a file that `save` wrote, or from its `store`, finished or not.
+
+        It has tables and plots, but not ``code()`` and ``toml()``.
+
+        Raises
+        ------
+        ValueError
+            If the file or folder holds another sweep.
+        """
+        found = Sweep.read(path)
+        frame, missing = found.frame, {"method", "budget", "unit", "accuracy", "left"} - set(found.frame.columns)
+        if missing:
+            raise ValueError(
+                f"path: {path} holds no comparison" + (", or no trial has ended yet" if frame.empty else "")
+            )
+        budget, unit, accuracy = frame[["budget", "unit", "accuracy"]].iloc[0]
+        entries = {name: Entry(None) for name in frame["method"].unique()}
+        seed, metric = found.meta["seed"], metrics.read_metric(frame)
+        return cls(found, entries, None, float(budget), unit, float(accuracy), {}, seed, metric)
+
+    @property
+    def trials(self) -> int:
+        """How often every method ran."""
+        return int(self.sweep.meta["trials"])
+
+    @property
+    def dim(self) -> int | None:
+        """The dimension of the problem; None if no quantizer tells it."""
+        return next((one.quantizer.dim for one in self.entries.values() if hasattr(one.quantizer, "dim")), None)
+
+    def table(self, confidence: float = 0.95) -> Any:
+        """One row per method, the best first.
+
+        Returns
+        -------
+        pandas.DataFrame
+            - ``left``: the geometric mean of the final value of the metric over its initial value, with its confidence
+              interval ``low`` to ``high``.
+            - ``wins``: the fraction of trials in which the method was the best.
+            - The median cost of reaching the accuracy, infinite if most trials did not reach it.
+            - ``gap``, ``loss`` or ``gradient_norm``: the geometric mean of the final value itself.
+            - ``stepsize``, if tuned or theoretical (then the median over trials); ``multiplier``, if tuned; and
+              ``edge``, if a tuned value is the smallest or largest that was tried.
+
+            If losses are negative, ratios mean nothing: ``loss``, ``low`` and ``high`` are then the arithmetic mean of
+            the final loss and its interval, and ``left`` and the cost are omitted.
+
+            A run that ends worse than it began wins nothing. Errors that differ only by rounding, and all below 1e-12,
+            are ties: tied methods split the win, and the one that reached the accuracy for less stands first.
+        """
+        frame = self.sweep.frame
+        if frame.empty and self.sweep.failures:
+            cause = self.sweep.failures[0].traceback.splitlines()[-1]
+            raise ValueError(f"methods: every trial failed, the first with {cause}")
+        frame = frame.assign(score=metrics.score_runs(frame))
+        table = self._summarise(confidence)
+        table["wins"] = ranking.count_wins(frame.pivot(index="trial", columns="method", values="score"))
+        by_method = frame.groupby("method")
+        needed = by_method["needed"].median()
+        if "left" in table:
+            table[f"{self.unit} to {self.accuracy:g}"] = needed
+            if self._is_absolute():
+                scales = np.log10(frame["scale"]).groupby(frame["method"]).mean()
+                table[self.metric] = table["left"] * 10**scales
+        self._add_tuning(table)
+        return table.iloc[ranking.rank(by_method["score"].mean()[table.index], needed[table.index])]
+
+    def _summarise(self, confidence: float) -> Any:
+        """The final values by method, with confidence intervals."""
+        frame, columns = self.sweep.frame, ["mean", "low", "high"]
+        if not metrics.is_signed(frame):
+            logarithms = self.sweep.summary("method", "log_error", confidence).set_index("method")
+            return (10 ** logarithms[columns]).rename(columns={"mean": "left"})
+        finals = Sweep(frame.assign(loss=metrics.list_finals(frame)), self.sweep.meta, [])
+        losses = finals.summary("method", "loss", confidence).set_index("method")
+        return losses[columns].rename(columns={"mean": "loss"})
+
+    def _add_tuning(self, table: Any) -> None:
+        frame = self.sweep.frame
+        used = frame.groupby("method")["stepsize"].median().dropna().to_dict() if "stepsize" in frame else {}
+        for name, values, missing in (
+            ("stepsize", used | self.stepsizes, np.nan),
+            ("multiplier", self.multipliers, np.nan),
+            ("edge", self.edges, ""),
+        ):
+            if values:
+                table[name] = [values.get(method, missing) for method in table.index]
+
+    def _is_absolute(self) -> bool:
+        """Whether figures show the metric itself. Distances are relative, as the bounds of the theory are."""
+        frame = self.sweep.frame
+        return self.metric not in (None, "distance") and "scale" in frame and bool(frame["scale"].notna().all())
+
+    def _describe_axis(self) -> Quantity:
+        frame = self.sweep.frame
+        if self.metric is None or not self._is_absolute():
+            return Quantity(metrics.TITLES["distance"]) if self.metric == "distance" else Quantity()
+        start = float(np.exp(np.log(frame["scale"]).mean()))
+        return Quantity(metrics.TITLES[self.metric], start, not metrics.is_signed(frame))
+
+    def _average_curves(self) -> dict[str, Curve]:
+        frame = self.sweep.frame
+        return curves(frame, absolute=self._is_absolute(), logarithmic=not metrics.is_signed(frame))
+
+    def plot(self, ax: Any = None) -> Any:
+        """Draw the metric against its cost: geometric means with 95 % confidence bands.
+
+        The distance is drawn relative to its initial value, and every other metric as it is. Negative losses get
+        arithmetic means and a linear axis.
+
+        Returns
+        -------
+        matplotlib axes
+        """
+        import matplotlib.pyplot as plt
+
+        from ..figures._ticks import label_log_axis
+
+        ax = plt.subplots()[1] if ax is None else ax
+        for name, curve in self._average_curves().items():
+            (line,) = ax.plot(curve.cost, curve.left, label=name)
+            if self.trials > 1:
+                ax.fill_between(curve.cost, curve.low, curve.high, color=line.get_color(), alpha=0.2)
+        quantity = self._describe_axis()
+        ax.set(xlabel=COSTS[self.unit], ylabel=quantity.title)
+        if quantity.logarithmic:
+            ax.set_yscale("log")
+            label_log_axis(ax.yaxis)
+        ax.legend()
+        return ax
+
+    def figure(self, limits: Mapping[str, tuple[Any, Any]] | None = None) -> Any:
+        """The same in the style of the book's pictures: ``dq.figures.show(compared.figure(), compared.words())``.
+
+        Parameters
+        ----------
+        limits : mapping, optional
+            Bounds from theory: a label, and a curve (cost, metric over its initial value).
+
+        Returns
+        -------
+        matplotlib.figure.Figure
+        """
+        quantity = self._describe_axis()
+        scaled = {name: (cost, quantity.start * np.asarray(left)) for name, (cost, left) in (limits or {}).items()}
+        return bands(self._average_curves(), self.unit, scaled, quantity=quantity)
+
+    def words(self) -> str:
+        """The picture in words, for readers who cannot see it."""
+        column, digits = (self.metric, 3) if self._is_absolute() else ("left", 1)
+        ends = ", ".join(f"{name} {value:.{digits}g}" for name, value in self.table()[column].items())
+        return f"The {self._describe_axis().title} after {self.budget:g} {self.unit}, the best first: {ends}."
+
+    def save(self, path: Any) -> Any:
+        """Write every trial to a .csv, .npz or .json file, which `dqlab.lab.Sweep.read` opens."""
+        return self.sweep.save(path)
+
+    def export(self, folder: Any) -> Path:
+        """Write everything that others may need into a folder.
+
+        These are ``table.csv``; ``results.csv`` with every trial; ``figure.svg``; and ``compare.py`` and
+        ``experiment.toml``, which repeat the comparison and are left out if it cannot be written down.
+        """
+        folder = Path(folder)
+        folder.mkdir(parents=True, exist_ok=True)
+        self.table().to_csv(folder / "table.csv")
+        self.save(folder / "results.csv")
+        draw(self.figure(), folder / "figure.svg")
+        for name, write in (("compare.py", self.code), ("experiment.toml", self.toml)):
+            try:
+                (folder / name).write_text(write(), encoding="utf-8")
+            except ValueError:  # it contains Python objects that cannot be written down
+                (folder / name).unlink(missing_ok=True)
+        return folder
+
+    def code(self) -> str:
+        """The lines of Python that repeat this comparison.
+
+        Raises
+        ------
+        ValueError
+            If the problem is an object: only a function that draws it can be written down.
+        """
+        return scripts.script(self)
+
+    def toml(self) -> str:
+        """The experiment file that repeats this comparison, for ``dqlab run``.
+
+        Raises
+        ------
+        ValueError
+            If the problem, a method or a quantizer is a Python object that has no name in the library.
+        """
+        return scripts.experiment(self)
+
+    def __repr__(self) -> str:
+        metric = f", metric {self.metric!r}" if self.metric else ""
+        table = self.table().to_string(float_format="{:.3g}".format, na_rep="")
+        return f"Comparison({len(self.entries)} methods, {self.budget:g} {self.unit}{metric})\n{table}"
+
+
+def draw(figure: Any, path: Path) -> None:
+    """Write a picture without a date or random identifiers: the same results give the same bytes."""
+    import matplotlib
+
+    dated = {".svg": {"Date": None}, ".pdf": {"CreationDate": None}}
+    with matplotlib.rc_context({"svg.hashsalt": "dqlab"}):
+        figure.savefig(path, metadata=dated.get(path.suffix.lower()))

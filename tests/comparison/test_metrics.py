@@ -1,0 +1,127 @@
+"""The metrics of `dqlab.compare`: their values, the default, f*, negative losses, and what is stored."""
+
+import contextlib
+import io
+import tomllib
+
+import numpy as np
+import pytest
+
+import dqlab as dq
+from dqlab.comparison import Comparison, minimum
+
+QUIET = {"unit": "steps", "trials": 2, "progress": False}
+CENTRE, CURVATURES = np.array([1.0, -2.0, 0.5]), np.array([1.0, 0.5, 0.25])
+METHODS = {name: ("EF21", None, {"stepsize": eta}) for name, eta in {"slow": 0.01, "fast": 0.5, "wild": 9.0}.items()}
+SPECTRUM = {"kind": "random_spectrum", "kappa": 5.0, "n": 4}
+
+pytestmark = pytest.mark.usefixtures("uncompiled")
+
+
+def build_quadratic(offset, **known):
+    return dq.problems.from_functions(
+        lambda x: CURVATURES @ (x - CENTRE) ** 2 / 2 + offset, lambda x: CURVATURES * (x - CENTRE), 3, **known
+    )
+
+
+@pytest.mark.parametrize("known", [{}, {"minimiser": CENTRE}])
+def test_metrics_have_their_closed_forms(known):
+    error = CENTRE * (1 - 0.5 * CURVATURES) ** 10
+    gap = CURVATURES @ error**2 / 2
+    for metric, expected in {"gap": gap, "loss": gap + 3, "gradient_norm": CURVATURES**2 @ error**2}.items():
+        compared = dq.compare({"fast": METHODS["fast"]}, build_quadratic(3.0, **known), 10, metric=metric, **QUIET)
+        assert compared.table()[metric]["fast"] == pytest.approx(expected) and repr(metric) in repr(compared)
+        axes = compared.figure().axes[0]
+        assert axes.get_lines()[0].get_ydata()[-1] == pytest.approx(expected)
+        assert dq.comparison.metrics.TITLES[metric] in {axes.get_title(side) for side in ("left", "center")}
+
+
+def test_the_default_is_the_distance_or_is_announced():
+    assert dq.compare(METHODS, build_quadratic(3.0, minimiser=CENTRE), 5, **QUIET).metric == "distance"
+    with pytest.warns(UserWarning, match="does not know its minimiser, so the metric is 'loss'"):
+        assert dq.compare(METHODS, build_quadratic(3.0), 5, **QUIET).metric == "loss"
+    oracle = dq.problems.AbsoluteRegression.planted(dq.stream(0, "oracle"), dim=4, p=2)
+    assert dq.compare(["psgd"], oracle, 5, **QUIET).metric == "gap"
+
+
+@pytest.mark.parametrize("offset", [-10.0, -1.0, -CURVATURES @ CENTRE**2 / 2])
+def test_negative_losses_are_ranked_tuned_and_drawn(offset):
+    problem = build_quadratic(offset)
+    compared = dq.compare(METHODS, problem, 40, metric="loss", **QUIET)
+    table = compared.table()
+    assert table.index.tolist() == ["fast", "slow", "wild"] and table.wins.tolist() == [1, 0, 0]
+    assert table.loss["fast"] == pytest.approx(offset, abs=1e-4) and "fast" in compared.words()
+    axes = compared.figure().axes[0]
+    low, high = axes.get_ylim()
+    assert low < offset < high < 10 and sum(low <= tick <= high for tick in axes.get_yticks()) >= 2
+    assert dq.compare(["EF21"], problem, 40, metric="loss", stepsizes=[0.01, 0.5, 9], **QUIET).stepsizes == {
+        "EF21": 0.5
+    }
+
+
+def test_the_minimum_is_computed_once_per_problem(monkeypatch):
+    solved, real = [], minimum.compute_minimum
+    monkeypatch.setattr(minimum, "compute_minimum", lambda problem: solved.append(1) or real(problem))
+    dq.compare(METHODS, build_quadratic(3.0), 5, metric="gap", **QUIET)
+    assert len(solved) == 1
+    drawn = dq.compare(METHODS, lambda stream: build_quadratic(stream("offset").normal()), 5, metric="gap", **QUIET)
+    assert len(solved) == 3 and np.allclose(drawn.sweep.frame.scale, CURVATURES @ CENTRE**2 / 2)
+
+
+def test_a_minimum_that_is_missing_or_local_is_reported(monkeypatch):
+    monkeypatch.setattr(minimum, "ITERATIONS", 50)
+    unbounded = dq.problems.from_functions(lambda x: x[0], lambda x: np.ones(1), 1)
+    with pytest.raises(ValueError, match="L-BFGS stopped.*'loss' or 'gradient_norm'"):
+        dq.compare(METHODS, unbounded, 5, metric="gap", **QUIET)
+    with pytest.raises(ValueError, match="not the global minimum"):
+        dq.comparison.metrics.subtract_minimum(np.array([2.0, 0.5]), 1.0)
+
+
+def test_a_metric_that_an_entry_lacks_is_refused():
+    with pytest.raises(ValueError, match="'distance' needs the minimiser"):
+        dq.compare(METHODS, build_quadratic(0.0), 5, metric="distance", **QUIET)
+    X = dq.stream(0, "rows").standard_normal((20, 3))
+    problem = dq.problems.DecentralisedLogistic.from_data(X, np.sign(X[:, 0]), 2, 0.1)
+    proximal = {"stepsize": 0.1, "batch": 2, "penalty": 0.1}
+    mixed = {"gd": "gd", "prox": ("prox_gd", None, proximal | {"penalise": np.zeros(3, bool)})}
+    assert dq.compare(mixed, problem, 5, **QUIET).sweep.frame.metric.tolist() == ["loss"] * 4
+    with pytest.raises(ValueError, match="'prox' does not record 'gradient_norm'"):
+        dq.compare(mixed, problem, 5, metric="gradient_norm", **QUIET)
+    with pytest.raises(ValueError, match="penalties differ"):
+        dq.compare(mixed | {"prox": ("prox_gd", None, proximal)}, problem, 5, **QUIET)
+
+
+def test_the_metric_is_saved_and_exported(tmp_path):
+    compared = dq.compare(METHODS, SPECTRUM, 5, metric="gradient_norm", **QUIET)
+    again = Comparison.read(compared.save(tmp_path / "results.csv"))
+    assert again.metric == "gradient_norm" and again.table().equals(compared.table())
+    assert dq.compare(**tomllib.loads(compared.toml()), progress=False).table().equals(compared.table())
+    with contextlib.redirect_stdout(io.StringIO()) as printed:
+        exec(compared.code(), {})
+    assert printed.getvalue().strip() == str(compared.table()).strip()
+
+
+def test_a_store_resumes_with_its_metric_only(tmp_path):
+    arguments = QUIET | {"store": tmp_path}
+    problem = build_quadratic(3.0)
+    dq.compare(METHODS, problem, 3, metric="gap", **arguments)
+    assert len(dq.compare(METHODS, problem, 3, metric="gap", **arguments | {"trials": 3}).sweep.frame) == 9
+    with pytest.raises(ValueError, match="another grid"):
+        dq.compare(METHODS, problem, 3, metric="loss", **arguments | {"trials": 3})
+
+
+def test_a_store_without_a_recorded_metric_opens_and_resumes(tmp_path, monkeypatch):
+    real = dq.lab.rows_to_text
+
+    def write_released(outputs, arguments):
+        assert list(arguments) == ["problem", "budget", "unit", "accuracy", "method"]
+        return real({name: outputs[name] for name in ("log_error", "needed", "cost", "left")}, arguments)
+
+    with monkeypatch.context() as patched:
+        patched.setattr(dq.lab, "rows_to_text", write_released)
+        dq.compare(METHODS, SPECTRUM, 5, store=tmp_path, **QUIET)
+    old = Comparison.read(tmp_path)
+    assert old.metric is None and old.words().startswith("The relative error") and old.figure().axes
+    more = QUIET | {"trials": 3}
+    resumed = dq.compare(METHODS, SPECTRUM, 5, store=tmp_path, changed="keep", **more)
+    assert resumed.table().equals(dq.compare(METHODS, SPECTRUM, 5, **more).table())

@@ -1,0 +1,61 @@
+"""Tuning in `dqlab.compare`: edges of the grid, theoretical step sizes and their multiples."""
+
+import tomllib
+
+import pytest
+
+import dqlab as dq
+
+QUIET = {"unit": "steps", "trials": 1, "progress": False}
+SPEC = {"kind": "split_least_squares", "data": "diabetes", "workers": 3}
+PROBLEM = dq.problems.LeastSquares.from_data([[1.0, 0.0], [0.0, 0.5]], [1.0, 1.0])  # the best step size is 1.6
+
+pytestmark = pytest.mark.usefixtures("uncompiled")
+
+
+@pytest.mark.parametrize("grid, edge", [([0.1, 0.2], "largest"), ([6.4, 12.8], "smallest")])
+def test_an_edge_is_reported_or_passed(grid, edge):
+    with pytest.warns(UserWarning, match=f"edge of the grid .gd: .*, the {edge}"):
+        compared = dq.compare(["gd"], PROBLEM, 20, stepsizes=grid, **QUIET)
+    assert compared.edges == compared.table().edge.to_dict() == {"gd": edge}
+    extended = dq.compare(["gd"], PROBLEM, 20, stepsizes=grid, extend=True, **QUIET)
+    assert extended.stepsizes == {"gd": 1.6} and not extended.edges
+
+
+def test_an_extended_grid_resumes_from_its_store(tmp_path, monkeypatch):
+    arguments = {"stepsizes": [0.8, 1.6], "extend": True, "store": tmp_path, **QUIET}
+    first = dq.compare(["gd"], PROBLEM, 20, **arguments)
+    monkeypatch.setattr(dq.lab, "_run_cell", None)
+    assert dq.compare(["gd"], PROBLEM, 20, **arguments).table().equals(first.table())
+
+
+def test_extension_ends():
+    with pytest.warns(UserWarning, match="the largest"):
+        assert dq.compare(["gd"], PROBLEM, 3, stepsizes=[1e-4, 2e-4], extend=True, **QUIET).stepsizes == {"gd": 0.0512}
+
+
+def test_theoretical_entries_are_not_tuned():
+    top = dq.quantizers.TopK(k=1, dim=2)
+    methods = {
+        "name": ("EF21", top, {"stepsize": "theory"}),
+        "instance": (dq.algorithms.EF21("theory"), top),
+        "twice": (dq.algorithms.EF21("theory"), top, {"multiplier": 2}),
+        "class": (dq.algorithms.EF21, top),
+    }
+    compared = dq.compare(methods, PROBLEM, 20, stepsizes=[0.01, 0.5, 50], **QUIET)
+    theory = dq.algorithms.prescribe("EF21", PROBLEM, top)["stepsize"]
+    assert compared.stepsizes == {"class": 0.5}
+    assert compared.table().stepsize.to_dict() == {
+        "name": theory,
+        "instance": theory,
+        "twice": 2 * theory,
+        "class": 0.5,
+    }
+
+
+def test_tuned_multipliers_are_exported():
+    entry = {"method": "MARINA", "quantizer": {"kind": "RandK", "k": 2}, "stepsize": "theory", "chance": 0.5}
+    compared = dq.compare({"theory": entry, "tuned": entry | {"multiplier": [1e-3, 0.5, 1000]}}, SPEC, 20, **QUIET)
+    table = compared.table()
+    assert compared.multipliers == {"tuned": 0.5} and table.stepsize["tuned"] == 0.5 * table.stepsize["theory"]
+    assert dq.compare(**tomllib.loads(compared.toml()), progress=False).table().left.equals(table.left)
