@@ -40,6 +40,8 @@ def quantizer(cls: type | None = None, *, compiled: bool = True) -> Any:
         - ``max_length(self)``: the largest number of codes, if their number varies. A message then has its count, in
           ceil(log2(max_length + 1)) bits, and ceil(log2 alphabet) bits per code. Runs, budgets and the hook count the
           length of every message; `dqlab.quantizers.nbits` is that of the longest.
+
+        A class that draws from `shared` sets ``keyed = True``: every method then gives it a fresh key in every step.
     compiled : bool
         Whether numba compiles `encode` and `decode`. With False they may use all of Python, and runs take longer.
 
