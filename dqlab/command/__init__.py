@@ -6,11 +6,13 @@ import click
 
 from .chapters import book
 from .cost import bits
+from .example import example
 from .names import known
 from .race import plot, run
 
 EXAMPLES = """\b
 Examples:
+  dqlab example experiment.toml  write an experiment file to start from
   dqlab run experiment.toml      compare methods as a file says
   dqlab bits ratq --dim 1000000  what a message costs
   dqlab list quantizers          what there is, with its options
@@ -23,5 +25,5 @@ def main() -> None:
     """How many bits does distributed optimisation need?"""
 
 
-for command in (run, plot, bits, known, book):
+for command in (example, run, plot, bits, known, book):
     main.add_command(command)

@@ -25,12 +25,17 @@ Example of a file:
   quantizer = { kind = "UniformScalar", levels = 16 }
   [methods.gd]
 
-Above the first [table] can also stand unit = "steps" or "seconds", accuracy = 0.01, seed = 1, and stepsizes = [0.01, 0.1], which every method
-tries before it runs with its best.
+`dqlab example` writes a complete file to start from.
+
+Above the first [table] can also stand unit = "steps" or "seconds"; metric = "distance", "gap", "loss" or
+"gradient_norm"; accuracy = 0.01; seed = 1; stepsizes = [0.01, 0.1], which every method tries before it runs with its
+best; and extend = true, which widens a grid whose best value is at an edge.
+
+A method with stepsize = "theory" uses the step size of its theorem; multiplier = [1, 4, 16] tunes multiples of it.
 
 With file = ..., [problem] also takes the options of dqlab.data.read, such as target = "price", or index_base = 1 and
-n_features = 123 for a LIBSVM file. If nodes = 20 does not divide the number of rows, the last rows are dropped, and a
-note says how many.
+n_features = 123 for a LIBSVM file. workers = 20 splits all rows over 20 workers; deal = "shuffled", "label" or
+"dirichlet" says how.
 
 \b
   dqlab run experiment.toml --out results
@@ -72,6 +77,7 @@ def run(file: Path, out: Path | None, resume: bool, cluster: str | None, jobs: i
     if store.exists() and not resume:
         raise Refused(f"{out} has results. Go on with them by --resume, or name another folder with --out")
     from ..comparison import experiment_files
+    from ..comparison.metrics import TITLES
     from ..lab.loaded_code import OtherSources
 
     with plain_warnings():
@@ -87,8 +93,9 @@ def run(file: Path, out: Path | None, resume: bool, cluster: str | None, jobs: i
     failures = compared.sweep.failures
     if not compared.sweep.frame.empty:
         compared.export(out)
-        click.echo(compared.table().to_string(float_format="{:.3g}".format))
-        click.echo(f"\n{out}: table.csv, results.csv, figure.svg, experiment.toml, compare.py")
+        click.echo(compared.table().to_string(float_format="{:.3g}".format, na_rep=""))
+        click.echo(f"\nMetric: {TITLES[str(compared.metric)]}")
+        click.echo(f"{out}: table.csv, results.csv, figure.svg, experiment.toml, compare.py")
     for failure in failures[:3]:
         reason = failure.traceback.strip().splitlines()[-1]
         click.echo(f"{failure.params['method']}, trial {failure.trial}: {reason}", err=True)

@@ -44,6 +44,7 @@ PARTS = QUANTIZERS | {name: getattr(place, name) for place in (clock, networks) 
 METHODS: dict[str, Callable[..., Any]] = {  # gossip averages given vectors, and has no problem to compare on
     name: one for name, one in algorithms.METHODS.items() if "X0" not in inspect.signature(one).parameters
 }
+one = algorithms.tmm  # a loop variable that earlier releases exposed
 SYNONYMS = {"k": "kept", "workers": "nodes", "nodes": "workers"}  # where the parameter has only the second name
 NAMED = ("ranges", "method")  # options that a function of dqlab.algorithms can stand for
 OF_RUNS = OF_CLASSES  # options of `dqlab.run` for a class with `dqlab.method`
