@@ -102,7 +102,7 @@ def _check_class(cls: Any) -> None:
     if not (isinstance(cls, type) and issubclass(cls, tuple) and hasattr(cls, "_fields")):
         raise TypeError(
             f"problem: expected a class that derives from typing.NamedTuple, got {cls!r}; "
-            "for plain functions or the methods of another object, use dqlab.problems.from_functions"
+            "for plain functions or the methods of another object, use dq.problems.from_functions"
         )
     if not hasattr(cls, "dim"):
         raise TypeError(f"problem: {given_name(cls)} has no dim; add a field or property dim, the length of x")
@@ -111,7 +111,7 @@ def _check_class(cls: Any) -> None:
             raise TypeError(f"problem: {given_name(cls)}.{name} is a method; make it a field, or add @property")
     if any("__call__" in vars(base) for base in cls.__mro__):
         raise TypeError(
-            f"problem: {given_name(cls)} defines __call__, so dqlab.compare would take it for a function that "
+            f"problem: {given_name(cls)} defines __call__, so dq.compare would take it for a function that "
             "creates problems; name that method value"
         )
 
@@ -179,7 +179,7 @@ def _choose_counter(cls: Any, count: str | None) -> Callable[[Any], int]:
 def _guard(cls: type, verb: Any, method: Any, compiled: bool) -> Any:
     """Wrap a user's method in a check of its result: compiled loops would read past the end of a short gradient."""
     guarded = (gradient, worker_gradient) if compiled else (gradient, worker_gradient, value, worker_value)
-    if verb not in guarded or method.__module__.startswith("dqlab.problems."):
+    if verb not in guarded or method.__module__.startswith(f"{__package__}."):
         return method
     name = f"{given_name(cls)}.{verb.__name__}"
     if compiled:
