@@ -23,7 +23,7 @@ class SparseDescent(NamedTuple):
         return first(self.update, problem, x0)
 
     def step(self, problem, t, state, wire):
-        for m in range(problem.nodes):  # workers, in parallel
+        for m in range(len(wire.entries[t]) - 1):  # workers, in parallel
             if not listen(wire, problem, t, m, state[0]):  # f'_t(x_t)^(m) under Z_t^(m)
                 return state
             if wire.masked:

@@ -161,7 +161,7 @@ def _start(problem, quantizers, steps, x0, D, stepsize, ranges):
     if prescribed and not isinstance(problem, MeanOfProblems):
         raise TypeError(
             f"problem: expected a MeanOfProblems, one problem a worker, got {type(problem).__name__}; for other problems "
-            f"give ranges, or run the class dqlab.algorithms.EF21, which needs none"
+            f"give ranges, or run the class EF21, which needs none"
         )
     steps, x0, given = start(problem, None, steps, x0, D, ranges)
     D = problem.reach(x0) if D is None and prescribed else given

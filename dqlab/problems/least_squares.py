@@ -213,7 +213,7 @@ def extreme_singular_values(A):
 
     n = A.shape[1]
     if A.shape[0] < n:
-        return 1.0, 0.0
+        return extreme_singular_values(A.T)[0], 0.0
     if n <= 500:
         singular = np.linalg.svd(A.toarray(), compute_uv=False)
         return float(singular[0]), float(singular[-1])

@@ -93,7 +93,7 @@ def test_gossip_agrees_with_the_matrix_recursion(compiled, tmp_path):
         (build_gossip(False), {"mixing": STAR, "downlink": dqq.Float32(5)}, "has no server"),
         (build_fedavg(False), {"downlink": dqq.Float32(4)}, "downlink: expected dimension 5"),
         (build_fedavg(False), {"batch": 3}, "batch: a run of FedAvg has no such option"),
-        ("EF21", {"stepsize": 0.1, "downlink": dqq.Float32(5)}, "downlink: EF21 never called dqlab.broadcast"),
+        ("EF21", {"stepsize": 0.1, "downlink": dqq.Float32(5)}, "downlink: EF21 never called broadcast"),
         ("EF21", {"stepsize": 0.1, "mixing": STAR}, "mixing: EF21 "),
     ],
 )

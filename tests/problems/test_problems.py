@@ -187,3 +187,9 @@ def test_a_quadratic_with_a_value_of_its_own_keeps_it():
     assert np.allclose(run.loss, 0.5 * own.mu * run.distance**2)
     usual = dq.algorithms.gd(plain_one, steps=9, record=("loss", "iterates"))
     assert np.allclose(usual.loss, [problems.value(plain_one, x) for x in usual.iterates], rtol=1e-12)
+
+
+def test_logistic_smoothness_with_more_columns_than_rows():
+    A = 10 * np.random.default_rng(0).standard_normal((4, 9))
+    wide = problems.Logistic.from_data(A, [1.0, -1.0, 1.0, -1.0], ridge=0.5)
+    assert wide.L == pytest.approx(np.linalg.norm(A, 2) ** 2 / 16 + 0.5)

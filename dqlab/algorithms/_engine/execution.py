@@ -175,7 +175,7 @@ def run_loop(
             used = FullWire._make((*wire, up, down, mixing))
         call_box(loop, compiled, method, problem, steps, x0, used, trace, name=name)
     if down is not None and not downlink.book[:, 0, MESSAGES].any():
-        raise ValueError(f"downlink: {name} never called dqlab.broadcast, so nothing passed through this quantizer")
+        raise ValueError(f"downlink: {name} never called broadcast, so nothing passed through this quantizer")
     exact = wire.book[:, -1, BROADCAST]
     broadcast = down.bits[:, 0] if down is not None else exact.astype(np.int64) if exact.any() else None
     return Sent(up and up.bits, broadcast)

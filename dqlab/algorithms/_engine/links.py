@@ -100,7 +100,7 @@ def _broadcast_exactly(wire, t, v, scale):
 @broadcast.register(FullWire)
 def _broadcast(wire, t, v, scale):
     if wire.mixing is not None:
-        raise ValueError("broadcast: a run with mixing= has no server; nodes send with dqlab.exchange")
+        raise ValueError("broadcast: a run with mixing= has no server; nodes send with exchange")
     return broadcast_over(wire.up, wire.down, t, v, scale)
 
 

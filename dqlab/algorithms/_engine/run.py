@@ -199,7 +199,7 @@ def check_dimension(problem):
     """Refuse what is no problem."""
     if not hasattr(problem, "dim"):
         raise TypeError(
-            f"problem: expected a problem, {given_name(type(problem))} has no dim; dqlab.problems.from_functions makes "
+            f"problem: expected a problem, {given_name(type(problem))} has no dim; dq.problems.from_functions makes "
             f"one from your own value and gradient"
         )
 
