@@ -72,7 +72,7 @@ def choose_metric(metric: str | None, entries: Mapping[str, Entry], problem: Any
     chosen = default_metric(entries.values(), problem) if metric is None else _checks.choice(metric, "metric", METRICS)
     _check_problem(chosen, problem)
     _check_entries(chosen, entries)
-    if metric is None and not knows_minimiser(problem):
+    if metric is None and not knows_minimiser(problem) and not any(map(_is_proximal, entries.values())):
         others = " or ".join(repr(name) for name in METRICS[1:] if name != chosen)
         _checks.warn(
             f"metric: the problem does not know its minimiser, so the metric is {chosen!r}; or choose {others}"

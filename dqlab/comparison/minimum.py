@@ -91,8 +91,17 @@ def _descend(problem: Any, x: np.ndarray) -> tuple[np.ndarray, bool]:
     from scipy.optimize import minimize
 
     options = {"maxiter": ITERATIONS, "maxfun": 2 * ITERATIONS, "maxcor": 30, "ftol": 0.0, "gtol": 0.0}
-    found = minimize(lambda x: _evaluate(problem, x), x, jac=True, method="L-BFGS-B", options=options)
-    return found.x, found.status == 1
+    last = x
+
+    def remember(point: np.ndarray) -> None:
+        # On separable data f underflows to 0, after which the solver's iterates are NaN.
+        nonlocal last
+        last = point.copy() if np.isfinite(point).all() else last
+
+    found = minimize(
+        lambda x: _evaluate(problem, x), x, jac=True, method="L-BFGS-B", callback=remember, options=options
+    )
+    return last, found.status == 1
 
 
 def _evaluate(problem: Any, x: np.ndarray) -> tuple[float, np.ndarray]:

@@ -68,6 +68,12 @@ def test_the_minimum_is_computed_once_per_problem(monkeypatch):
     assert len(solved) == 3 and np.allclose(drawn.sweep.frame.scale, CURVATURES @ CENTRE**2 / 2)
 
 
+def test_the_infimum_of_separable_data_is_zero():
+    X = dq.stream(0, "rows").standard_normal((50, 3))
+    problem = dq.problems.DecentralisedLogistic.from_data(X, np.sign(X[:, 0]), 2, strength=0)
+    assert 0 <= minimum.compute_minimum(problem) < 1e-12
+
+
 def test_a_minimum_that_is_missing_or_local_is_reported(monkeypatch):
     monkeypatch.setattr(minimum, "ITERATIONS", 50)
     unbounded = dq.problems.from_functions(lambda x: x[0], lambda x: np.ones(1), 1)
