@@ -71,7 +71,7 @@ def choose_metric(metric: str | None, entries: Mapping[str, Entry], problem: Any
     """The metric of a comparison, after a check that the problem and every entry have it."""
     chosen = default_metric(entries.values(), problem) if metric is None else _checks.choice(metric, "metric", METRICS)
     _check_problem(chosen, problem)
-    _check_entries(chosen, entries)
+    _check_entries(chosen, entries, strict=metric is not None)
     if metric is None and not knows_minimiser(problem) and not any(map(_is_proximal, entries.values())):
         others = " or ".join(repr(name) for name in METRICS[1:] if name != chosen)
         _checks.warn(
@@ -92,7 +92,7 @@ def _check_problem(metric: str, problem: Any) -> None:
         )
 
 
-def _check_entries(metric: str, entries: Mapping[str, Entry]) -> None:
+def _check_entries(metric: str, entries: Mapping[str, Entry], strict: bool) -> None:
     penalties = {name: _read_penalty(one) for name, one in entries.items()}
     for name in (name for name, one in entries.items() if _is_proximal(one)):
         if metric in ("distance", "gradient_norm"):
@@ -101,7 +101,10 @@ def _check_entries(metric: str, entries: Mapping[str, Entry]) -> None:
             raise ValueError(f"metric: {name!r} adds an l1 penalty to f, so f* is not its minimum; choose 'loss'")
     if len(set(penalties.values())) > 1:
         listed = ", ".join(f"{name!r} has {penalty}" for name, penalty in penalties.items())
-        raise ValueError(f"methods: expected one objective, but the l1 penalties differ: {listed}")
+        message = f"methods: expected one objective, but the l1 penalties differ: {listed}"
+        if strict:
+            raise ValueError(message)
+        _checks.warn(message)  # released programs compare such entries, without naming a metric
 
 
 def request_history(entry: Entry, metric: str) -> Entry:

@@ -94,6 +94,8 @@ def test_a_metric_that_an_entry_lacks_is_refused():
     with pytest.raises(ValueError, match="'prox' does not record 'gradient_norm'"):
         dq.compare(mixed, problem, 5, metric="gradient_norm", **QUIET)
     with pytest.raises(ValueError, match="penalties differ"):
+        dq.compare(mixed | {"prox": ("prox_gd", None, proximal)}, problem, 5, metric="loss", **QUIET)
+    with pytest.warns(UserWarning, match="penalties differ"):
         dq.compare(mixed | {"prox": ("prox_gd", None, proximal)}, problem, 5, **QUIET)
 
 
