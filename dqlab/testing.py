@@ -11,6 +11,7 @@ import numpy as np
 
 from . import problems
 from . import quantizers as dqq
+from .algorithms._engine.diagnosis import list_names
 from .algorithms._engine.entry_point import one_each, run, wire_of
 from .algorithms._engine.invoke import call_box
 from .algorithms._engine.method import first, loop, step
@@ -107,6 +108,10 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
         raise TypeError(f"subject: expected a class with @dqlab.quantizer or @dqlab.method, got {subject!r}")
     held = problems.random_spectrum(10.0, stream(0, "problem"), n=6) if problem is None else problem
     over = dqq.Float32(held.dim) if quantizer is None else quantizer
+    if "mix" in list_names(subject):
+        raise TypeError("subject: the contracts are for methods with a server, and this one gossips over a graph")
+    if problem is None and "sample_workers" in list_names(subject):
+        raise TypeError("problem: this method samples workers; give a problem that has enough of them")
     subject, _ = resolve_method(subject, held, over, {})
     return report(subject, METHODS, (subject, held, over), (approach,))
 

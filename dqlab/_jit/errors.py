@@ -9,8 +9,8 @@ def explain_failure(name: str, error: Exception) -> TypeError:
     """The error to raise when numba could not compile something that `name` calls."""
     return TypeError(
         f"{name}: numba cannot compile {find_culprit(str(error))}; rewrite that line with what numba supports, or pass "
-        f"compiled=False to the decorator of its class, as in @dq.quantizer(compiled=False) or "
-        f"@dq.method(compiled=False): it then runs as plain Python"
+        f"compiled=False to the decorator of its class, as in @dq.method(compiled=False), and likewise @dq.quantizer "
+        f"or @dq.problem: it then runs as plain Python"
     )
 
 

@@ -29,6 +29,8 @@ def find_method(name: str) -> Any:
     if simplify(name) not in known:
         close = [known[one] for one in difflib.get_close_matches(simplify(name), known, 1)]
         hint = f"; did you mean {close[0]!r}?" if close else ""
+        if hasattr(quantizers, name):
+            hint = f"; {name} is a quantizer, which a method such as 'DIANA' takes"
         raise ValueError(f"method: expected one of {', '.join(map(repr, known.values()))}, got {name!r}{hint}")
     return METHODS[known[simplify(name)]]
 
@@ -72,7 +74,8 @@ def prescribe(method: Any, problem: Any, quantizer: Any = None, **given: Any) ->
     """The parameters that a method's theorem prescribes: what ``stepsize="theory"`` stands for.
 
     EF21, DIANA and MARINA get those of `dqlab.theory.compressed`, from `dqlab.problems.smoothness` and
-    `dqlab.problems.worker_smoothness`. MARINA sends exact gradients with the probability at which they cost as many
+    `dqlab.problems.worker_smoothness`. These are the step sizes for strongly convex problems; if mu is 0 or
+    unknown, their limit for mu -> 0. MARINA sends exact gradients with the probability at which they cost as many
     bits as the compressed ones. ``"gd"`` gets 2 / (L + mu), or 1 / L without strong convexity. For other functions
     the result is empty, because their defaults are their theorems' values.
 
@@ -153,7 +156,8 @@ def find_variance(quantizer: Any) -> float:
     if not quantizers.relative_variance.has(quantizer):
         raise ValueError(
             f"quantizer: the theorem needs an unbiased one with a relative_variance, such as RandK, QSGD or Natural, "
-            f"got {quantizer!r}; or give numbers in place of 'theory'"
+            f"got {quantizer!r}; give its class a method relative_variance(self), or give numbers for stepsize and, in "
+            f"DIANA, for memory"
         )
     return float(quantizers.relative_variance(quantizer))
 

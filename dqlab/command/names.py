@@ -23,7 +23,9 @@ def known(kind: str | None) -> None:
         click.secho(one.capitalize(), bold=True)
         if one == "methods":
             tell(specs.METHODS, {"problem", "oracle", "steps", "seed", "quantizer", "quantizers", "uplink"})
-            click.echo(f"  Methods with capital letters also take: {' '.join(f'[{name}]' for name in specs.OF_RUNS)}")
+            click.echo(
+                f"  Methods with capital letters also take: {' '.join(f'[{name}]' for name in specs.OF_RUNS[:4])}"
+            )
             click.echo('  stepsize = "theory" is the step size of the theorem; [multiplier] scales it.')
         elif one == "quantizers":
             tell(specs.QUANTIZERS, {"dim"})

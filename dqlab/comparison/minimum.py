@@ -8,12 +8,14 @@ from typing import Any
 
 import numpy as np
 
+from .. import _checks
 from ..problems import gradient, value
 from ..streams import stream
 
 ITERATIONS = 10_000
 RESTARTS = 3
 TOLERANCE = 1e-6  # of the initial gradient norm; the error of f* is of the order of its square
+SINGLE = 1e-3  # the same for objectives that are computed in float32
 REMEDY = "give the problem its minimiser, or choose the metric 'loss' or 'gradient_norm'"
 
 
@@ -79,6 +81,12 @@ def compute_minimum(problem: Any) -> float:
                 return minimum
             if exhausted:  # a restart helps only after a failed line search
                 break
+        if not exhausted and math.isfinite(minimum) and np.linalg.norm(slope) <= SINGLE * initial:
+            _checks.warn(
+                "metric: rounding stopped the search for f* early, as it does for an objective in float32 (JAX's "
+                "default); gaps below about 1e-7 of the loss mean nothing. Use float64 for smaller ones"
+            )
+            return minimum
         raise ValueError(
             f"metric: 'gap' needs f*, but L-BFGS stopped at f = {minimum:.6g} with a gradient norm of "
             f"{np.linalg.norm(slope):.1e} ({initial:.1e} at the start). The objective may be unbounded, nonsmooth or "

@@ -92,7 +92,10 @@ def wrap_floats(encode: Any, decode: Any, floats: Any) -> tuple[Callable[..., An
 def join_codes(codes: Any, values: Any, count: int) -> Any:
     """The bits of the values as float32, followed by the codes."""
     if values.size != count:
-        raise ValueError("encode: returned another number of floats than floats(self) says")
+        raise ValueError(
+            "encode: returned another number of floats than floats(self) says; if their number varies, "
+            "send them among the codes, as values.astype(np.float32).view(np.uint32) with alphabet 2**32"
+        )
     flat, bits = np.empty(count + codes.size, np.int64), values.astype(np.float32).view(np.uint32)
     for i in range(count):
         flat[i] = bits[i]

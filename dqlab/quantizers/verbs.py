@@ -139,7 +139,9 @@ def check_sent(quantizer, codes):
         if codes.dtype.kind == "f" and codes.size and not _is_tested(quantizer):
             raise ValueError(f"codes: expected integers, got {codes.dtype}. {HOW_TO_DECLARE}")
         if codes.shape != (length(quantizer),) and not _is_tested(quantizer):
-            raise ValueError(f"codes: expected shape ({length(quantizer)},), got {codes.shape}. {HOW_TO_DECLARE}")
+            raise ValueError(
+                f"codes: expected shape ({length(quantizer)},), got {codes.shape}, floats included. {HOW_TO_DECLARE}"
+            )
         check_codes(codes, int(alphabet(quantizer)), length(quantizer))
     if not possible(quantizer, codes):
         raise ValueError(f"codes: no encoder of {quantizer} sends these")

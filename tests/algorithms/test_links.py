@@ -129,6 +129,7 @@ def send_if_large(problem, t, x, wire):
         (send_if_large, False),
         (lambda p, t, x, wire: send_signs(p, t, x, wire) * dq.transmit_exactly(wire, t, norm_at(p, x)), False),
         (lambda p, t, x, wire: send_signs(p, t, x, wire) * norm_at(p, x), True),
+        (lambda p, t, x, wire: dq.transmit(wire, t, dqp.gradient(p, x), scale=norm_at(p, x)), True),
         (lambda p, t, x, wire: 0 * send_signs(p, t, x, wire) + dqp.gradient(p, x), True),
         (lambda p, t, x, wire: send_signs(p, t, x, wire) / (1 + abs(dqp.value(p, x))), True),
     ],
@@ -143,3 +144,32 @@ def test_check_with_several_workers():
     assert "use worker_gradient" in repr(dq.testing.check(define_method(send_signs), PROBLEM)).replace(
         "\n" + " " * 10, " "
     )
+
+
+def test_communication_that_is_not_counted_is_named():
+    with pytest.warns(UserWarning, match="Mine calls gradient, the mean over 4 workers"):
+        dq.run(define_method(send_signs), PROBLEM, steps=2)
+    with pytest.raises(ValueError, match="calls mix, which sends nothing"):
+        dq.run(define_method(lambda p, t, X, wire: X - dq.mix(wire, X)), PROBLEM, mixing=STAR, budget_bits=1e4)
+
+
+def test_usual_mistakes_are_named():
+    @dq.method(compiled=False)
+    class Bare(NamedTuple):
+        def first(self, problem, x0):
+            return (x0,)
+
+        def step(self, problem, t, state, wire):
+            return state[0] - dq.transmit(wire, t, dqp.worker_gradient(problem, 0, state[0]))
+
+    with pytest.raises(TypeError, match=r"Bare.step must return a tuple"):
+        dq.run(Bare(), PROBLEM, steps=2)
+    with pytest.raises(TypeError, match="^mixing: expected a dqlab.networks.Mixing"):
+        dq.run(build_gossip(False), PROBLEM, mixing=W)
+    with pytest.raises(TypeError, match="stepsize: expected a number.*stepsizes"):
+        dq.run("EF21", PROBLEM, stepsize=[0.1, 0.2])
+    with pytest.raises(TypeError, match="methods with a server"):
+        dq.testing.check(build_gossip(False), PROBLEM)
+    square = dqp.from_functions(lambda x: x @ x / 2, lambda x: x, 5)
+    with pytest.warns(UserWarning, match="stepsize: the run diverged"):
+        dq.run("EF21", square, dqq.TopK(5, 5), stepsize=50.0, steps=40, x0=np.ones(5))

@@ -44,6 +44,12 @@ ORDER = [("view", 1300, "light"), ("thin", 1300, "light"), ("thin", 1300, "dark"
 ORDER += [("view", 360, "light"), ("view", 360, "dark")]
 
 
+def visits_page(item):
+    """Whether a test has a page; without a built book, lists of pages may be empty."""
+    parameters = getattr(getattr(item, "callspec", None), "params", {})
+    return any(isinstance(parameters.get(name), tuple) for name in ("view", "thin"))
+
+
 def turn(item):
     """When a test comes: those of a page follow each other, whichever file they are in."""
     name, (path, width, mode) = next(
@@ -56,10 +62,10 @@ def turn(item):
 def pytest_collection_modifyitems(items):
     """The tests of a page follow each other; one whose browser came to an end, which says nothing of the page, runs once more."""
     for item in items:
-        if {"view", "thin"} & set(getattr(item, "fixturenames", ())) and PAGES[turn(item)[0]] not in ONE_OF_EACH_KIND:
+        if visits_page(item) and PAGES[turn(item)[0]] not in ONE_OF_EACH_KIND:
             item.add_marker(pytest.mark.exhaustive)
         if "visitor" in getattr(item, "fixturenames", ()):
             item.add_marker(pytest.mark.flaky(reruns=1, only_rerun="TargetClosedError"))
-    places = [at for at, item in enumerate(items) if {"view", "thin"} & set(getattr(item, "fixturenames", ()))]
+    places = [at for at, item in enumerate(items) if visits_page(item)]
     for at, item in zip(places, sorted((items[at] for at in places), key=turn), strict=True):
         items[at] = item

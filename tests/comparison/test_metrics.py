@@ -133,3 +133,12 @@ def test_a_store_without_a_recorded_metric_opens_and_resumes(tmp_path, monkeypat
     more = QUIET | {"trials": 3}
     resumed = dq.compare(METHODS, SPECTRUM, 5, store=tmp_path, changed="keep", **more)
     assert resumed.table().equals(dq.compare(METHODS, SPECTRUM, 5, **more).table())
+
+
+def test_the_gap_of_an_objective_in_single_precision():
+    A, b = np.split(np.random.default_rng(0).standard_normal((50, 6)).astype(np.float32), [5], axis=1)
+    residual = lambda x: A @ x.astype(np.float32) - b[:, 0]  # noqa: E731
+    single = dq.problems.from_functions(lambda x: np.mean(residual(x) ** 2) / 2, lambda x: A.T @ residual(x) / 50, 5)
+    with pytest.warns(UserWarning, match="float32"):
+        compared = dq.compare({"gd": ("gd", None, {"stepsize": 0.5})}, single, 40, metric="gap", **QUIET)
+    assert compared.table().left.gd < 1e-5

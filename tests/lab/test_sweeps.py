@@ -128,7 +128,7 @@ def test_objects_are_passed_and_their_labels_are_shown():
 def test_meta_says_what_was_run():
     meta = quiet(measure, {"n": [3]}, trials=2, seed=5).meta
     assert meta["seed"] == 5 and meta["trials"] == 2 and meta["cells"] == [{"n": 3}] and meta["parameters"] == ["n"]
-    assert meta["trial"].endswith("test_lab.measure") and meta["code"] == fingerprint(measure)
+    assert meta["trial"].endswith("test_sweeps.measure") and meta["code"] == fingerprint(measure)
     assert meta["versions"]["numpy"] == np.__version__
     assert {"dqlab", "numba", "python", "sources"} <= meta["versions"].keys()
 
@@ -723,6 +723,6 @@ def test_fingerprint_refuses_what_it_cannot_read():
 
 
 def test_names_behind_wrappers():
-    assert qualified_name(functools.partial(functools.partial(measure, p=1), n=2)).endswith("test_lab.measure")
-    assert qualified_name(power_sum).endswith("test_lab.power_sum")
+    assert qualified_name(functools.partial(functools.partial(measure, p=1), n=2)).endswith("test_sweeps.measure")
+    assert qualified_name(power_sum).endswith("test_sweeps.power_sum")
     assert isinstance(quiet(measure, {"n": [3]}, 1, 1), Sweep)

@@ -10,12 +10,13 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from ... import _checks
-from ..._jit._generic import given_name, plain
+from ..._jit._generic import given_name
 from ...quantizers import Float32, Identity, nbits
 from ...streams import stream
 from ..names import resolve_method
 from .arguments import checked_quantizer
 from .budget import check_budget, spend_budget
+from .diagnosis import check_fields, check_gossip, explain_failure, warn_of_clipping, warn_of_mean_gradient
 from .execution import accumulate, one_each, run_over
 from .graph_runs import run_on_graph
 from .method import first, step
@@ -91,6 +92,12 @@ def run(
     >>> run.steps, int(run.bits[-1])
     (31, 992)
     """
+    if isinstance(quantizer, dict):
+        raise TypeError(f"quantizer: got the options {quantizer}; in a comparison write (method, None, options)")
+    if "multiplier" in options and isinstance(method, str):
+        raise TypeError(
+            "multiplier: is for compare and experiment files; here multiply what algorithms.prescribe gives"
+        )
     if not isinstance(problem, np.ndarray):
         check_dimension(problem)
     method, options = resolve_method(method, problem, quantizer, options)
@@ -128,6 +135,7 @@ def plan_class(method: Any, problem: Any, quantizer: Any, seed: int) -> Plan:
     """The plan of a class with `dqlab.method`."""
     check_fields(method)
     quantizers = one_each(quantizer, problem)
+    warn_of_mean_gradient(method, len(quantizers))
 
     def attempt(steps: int, options: dict[str, Any]) -> Any:
         if unknown := [name for name in options if name not in OF_CLASSES]:
@@ -138,22 +146,10 @@ def plan_class(method: Any, problem: Any, quantizer: Any, seed: int) -> Plan:
         try:
             return run_own(method, problem, quantizers, steps, seed, **options)
         except Exception as error:
-            explain_mixing(method, options.get("mixing"), len(quantizers), error)
+            explain_failure(method, problem, wire_of(quantizers, None, 1, seed), options.get("mixing"), error)
             raise
 
     return Plan(attempt, sum(int(nbits(q)) for q in quantizers))
-
-
-def explain_mixing(method: Any, mixing: Any, nodes: int, error: Exception) -> None:
-    """Raise a clearer error if a run failed whose method and `mixing` do not seem to agree."""
-    name, mixes = given_name(type(method)), "mix" in plain(step.kernel(method)).__code__.co_names
-    if mixes and mixing is None:
-        ring = f"dqlab.networks.laplacian_weights(dqlab.networks.ring({nodes}))"
-        raise TypeError(f"mixing: {name} calls mix; give the graph, such as mixing={ring}") from error
-    if not mixes and mixing is not None:
-        raise TypeError(
-            f"mixing: {name} does not call dqlab.mix in its step, and failed on a graph: {error}"
-        ) from error
 
 
 def plan_function(function: Any, problem: Any, quantizer: Any, seed: int, options: dict[str, Any]) -> Plan:
@@ -195,14 +191,6 @@ def cut_schedules(options: dict[str, Any], steps: int) -> dict[str, Any]:
     return options | {name: options[name][:steps] for name in SCHEDULES if np.ndim(options.get(name, 0))}
 
 
-def check_fields(method: Any) -> None:
-    """Refuse text in a field that is declared as a number, before the compiler does."""
-    for name, kind in getattr(type(method), "__annotations__", {}).items():
-        kind = getattr(kind, "__forward_arg__", kind)
-        if kind in (float, int, "float", "int") and isinstance(getattr(method, name, None), str):
-            raise TypeError(f"{name}: expected a number, got {getattr(method, name)!r}")
-
-
 def affordable(steps: int | None, budget_bits: float | None, a_step: int) -> int:
     """How many steps to make: as told, or as many as the budget pays for if every worker sends one message in each."""
     if steps is not None or budget_bits is None:
@@ -235,7 +223,9 @@ def run_own(
     if mixing is not None:
         if downlink is not None:
             raise ValueError("downlink: a run with mixing has no server; give one of the two")
-        return run_on_graph(wire, method, problem, mixing, x0, record, seed, link)
+        finished = run_on_graph(wire, method, problem, mixing, x0, record, seed, link)
+        check_gossip(method, finished)
+        return finished
     x0 = np.zeros(problem.dim) if x0 is None else _checks.vector(x0, "x0", problem.dim).astype(np.float64)
     trace, down = Trace.blank(steps, x0.size, record), build_downlink(downlink, problem.dim, steps, seed)
     shown = np.ones(shape) if ranges is None else ranges
@@ -245,11 +235,7 @@ def run_own(
         _checks.warn(
             f"downlink: {clipped} vectors left its domain and were clipped; give dqlab.broadcast a larger scale"
         )
-    if run.outside.any():
-        _checks.warn(
-            f"quantizer: {int(run.outside.sum())} of {run.outside.size} vectors left its domain and were clipped; "
-            f"larger ranges leave them room"
-        )
+    warn_of_clipping(run)
     return run
 
 

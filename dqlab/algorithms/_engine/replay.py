@@ -60,6 +60,7 @@ class Tape:
     def __init__(self, wire: Any, earlier: list[Any] | None = None) -> None:
         self.wire, self.earlier = wire, earlier
         self.messages: list[tuple[tuple[Any, ...], Any]] = []
+        self.scales: list[tuple[int, float]] = []
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self.wire, name)
@@ -75,6 +76,7 @@ class Tape:
 
 @transmit.register(Tape, compiled=False)
 def _transmit(tape: Tape, t: int, u: Any, worker: int, scale: float) -> Any:
+    tape.scales.append((t, scale))
     return tape.deliver((t, worker, np.shape(u)), transmit(tape.wire, t, u, worker, scale))
 
 
@@ -97,6 +99,12 @@ def find_leak(method: Any, problem: Any, wires: tuple[Any, Any]) -> str:
     second = Tape(wires[1], first.messages)
     found = record_iterates(method, Altered(problem, 1.3), second)
     known = count_common_steps(first.messages, second.messages, len(expected) - 1) + 1
+    for (t, one), (_, other) in zip(first.scales, second.scales, strict=False):
+        if t < known - 1 and not np.isclose(one, other, rtol=1e-9, atol=0, equal_nan=True):
+            return (
+                f"the scale of a message in step {t} depends on the gradient; the receiver needs it too, so send it "
+                f"first with transmit_exactly, or use a quantizer that sends the norm"
+            )
     differs = ~np.isclose(found[:known], expected[:known], rtol=1e-9, atol=0, equal_nan=True).all(axis=1)
     if not differs.any():
         return ""

@@ -79,7 +79,8 @@ def transmit(wire, t, u, worker=0, scale=1.0):
     worker : int
         Who sends it.
     scale : float
-        A factor for the quantizer's scale, on top of the run's `ranges`.
+        A factor for the quantizer's scale, on top of the run's `ranges`. It costs no bits, so the receiver must know
+        it already: send a norm with `dqlab.transmit_exactly` before you use it here.
 
     Returns
     -------
