@@ -188,7 +188,9 @@ def test_what_is_no_method_is_refused_in_words():
     with pytest.raises(TypeError, match=r"@dqlab.method"):
         dq.run(Loose(), p)
     with pytest.raises(ValueError, match="expected one of"):
-        dq.run("dqgd", p)
+        dq.run("dqgdd", p)
+    with pytest.raises(TypeError, match="quantizer: dq_gd needs one"):
+        dq.run("DQ-GD", p)
     with pytest.raises(ValueError, match="for each of 1 workers"):
         dq.run(Mean(0.1), p, [dq.quantizers.TernGrad(p.dim)] * 2)
     with pytest.raises(TypeError, match="no alphabet|no encode"):

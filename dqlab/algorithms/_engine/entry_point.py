@@ -160,6 +160,9 @@ def plan_function(function: Any, problem: Any, quantizer: Any, seed: int, option
             f"quantizer: {function.__name__} takes no quantizer, got {quantizer!r}; leave it out, or choose a method "
             f"that compresses, such as 'dq_gd' or dqlab.algorithms.EF21"
         )
+    needed = name is not None and inspect.signature(function).parameters[name].default is inspect.Parameter.empty
+    if needed and quantizer is None and name not in options:
+        raise TypeError(f"quantizer: {function.__name__} needs one, such as dq.quantizers.UniformScalar(16, dim)")
     given = {} if name is None or quantizer is None else {name: quantizer}
     used = (options | given).get(name or "quantizer")
     if name == "uplink":

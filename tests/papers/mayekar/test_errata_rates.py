@@ -81,6 +81,11 @@ def _alphabet(quantizer):
     return 1
 
 
+@dqq.length.register(Silent, compiled=False)
+def _length(quantizer):
+    return 0
+
+
 @dqq.second_moment_bound.register(Silent, compiled=False)
 def _second_moment_bound(quantizer, bound, norm, order):
     return 0.0
