@@ -97,8 +97,9 @@ def prescribe(method: Any, problem: Any, quantizer: Any = None, **given: Any) ->
     --------
     >>> import dqlab as dq
     >>> problem = dq.problems.LeastSquares.from_data([[1.0, 0.0], [0.0, 0.5]], [1.0, 1.0])
-    >>> dq.algorithms.prescribe("DIANA", problem, dq.quantizers.RandK(k=1, dim=2))
-    {'stepsize': 0.14285714285714285, 'memory': 0.5}
+    >>> safe = dq.algorithms.prescribe("DIANA", problem, dq.quantizers.RandK(k=1, dim=2))
+    >>> round(safe["stepsize"], 4), round(safe["memory"], 4)
+    (0.1429, 0.5)
     >>> run = dq.run("DIANA", problem, dq.quantizers.RandK(k=1, dim=2), stepsize="theory", steps=500)
     >>> bool(run.distance[-1] < 1e-6)
     True

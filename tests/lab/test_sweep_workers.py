@@ -274,7 +274,9 @@ def test_ctrl_c_does_not_wait_for_running_cells_and_keeps_finished_ones(tmp_path
         wait_until(lambda: process.poll() or count(".", "pid-*") == count(".", "store/cells/*.json") == 2)
         getattr(os, send)(process.pid, signal.SIGINT)
         errors = process.communicate(timeout=TIMEOUT)[1]
-        assert process.returncode == 130 and "Warning" not in errors, errors
+        # At exit loky's resource tracker may report a semaphore that is being removed at that moment.
+    warned = [line for line in errors.splitlines() if "Warning" in line and "resource_tracker" not in line]
+    assert process.returncode == 130 and not warned, errors
     pids = [int(path.name.split("-")[-1]) for path in tmp_path.glob("pid-*")]
     wait_until(lambda: not any(map(psutil.pid_exists, pids)))
     assert Sweep.read(tmp_path / "store").frame.value.tolist() == [0, 1]

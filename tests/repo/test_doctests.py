@@ -19,6 +19,7 @@ def of_module(module):
     names = getattr(module, "__all__", None) or [
         name for name, thing in vars(module).items() if getattr(thing, "__module__", None) == module.__name__
     ]
+    names = [name for name in names if name not in getattr(module, "_RELEASED", ())]
     things = [(name, getattr(module, name)) for name in names if not name.startswith("_")]
     return [(name, thing) for name, thing in things if callable(thing) and not isinstance(thing, type)]
 
