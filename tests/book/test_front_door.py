@@ -171,7 +171,7 @@ def test_the_cheat_sheet_has_every_method_and_quantizer():
     assert shown == set(algorithms.ALGORITHMS) | classes
     known = {cheat_sheet.kind(one) for one, _, _ in cheat_sheet.quantizers()}
     functions = {"DecimalGrid", "Lattice"}  # they make a Grid, and a Voronoi or a Ball
-    assert known == {name for name in quantizers.__all__ if name[0].isupper()} - functions
+    assert known == {name for name in quantizers.__all__ if name[0].isupper()} - functions - {"CUQ", "QSGD"}  # aliases
 
 
 def test_symbols_mean_what_their_part_says():
