@@ -75,7 +75,7 @@ def warn_of_clipping(finished: Any) -> None:
         )
 
 
-def explain_failure(method: Any, problem: Any, wire: Any, mixing: Any, error: Exception) -> None:
+def explain_mistake(method: Any, problem: Any, wire: Any, mixing: Any, error: Exception) -> None:
     """Raise a clearer error than `error`, which ended a run, if a usual mistake explains it; `wire` is unused."""
     if str(error).startswith(OPTIONS):
         return

@@ -16,7 +16,7 @@ from ...streams import stream
 from ..names import resolve_method
 from .arguments import checked_quantizer
 from .budget import check_budget, spend_budget
-from .diagnosis import check_fields, check_gossip, explain_failure, warn_of_clipping, warn_of_mean_gradient
+from .diagnosis import check_fields, check_gossip, explain_mistake, warn_of_clipping, warn_of_mean_gradient
 from .execution import accumulate, one_each, run_over
 from .graph_runs import run_on_graph
 from .method import first, step
@@ -146,7 +146,7 @@ def plan_class(method: Any, problem: Any, quantizer: Any, seed: int) -> Plan:
         try:
             return run_own(method, problem, quantizers, steps, seed, **options)
         except Exception as error:
-            explain_failure(method, problem, wire_of(quantizers, None, 1, seed), options.get("mixing"), error)
+            explain_mistake(method, problem, wire_of(quantizers, None, 1, seed), options.get("mixing"), error)
             raise
 
     return Plan(attempt, sum(int(nbits(q)) for q in quantizers))
