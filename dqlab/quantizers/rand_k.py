@@ -32,7 +32,7 @@ class RandK(_Fields):
 
     Notes
     -----
-    E|Q(u) - u|**2 = (d / k - 1) |u|**2. The receiver has to know the key: `dqlab.run`, `psgd` and algorithms without a server give both ends a
+    E|Q(u) - u|**2 = (d / k - 1) |u|**2. The receiver has to know the key: every method of the library gives both ends a
     fresh one in every step. With one key for all steps only k coordinates would ever move.
 
     Examples
