@@ -275,7 +275,11 @@ def test_ctrl_c_does_not_wait_for_running_cells_and_keeps_finished_ones(tmp_path
         getattr(os, send)(process.pid, signal.SIGINT)
         errors = process.communicate(timeout=TIMEOUT)[1]
         # At exit loky's resource tracker may report a semaphore that is being removed at that moment.
-    warned = [line for line in errors.splitlines() if "Warning" in line and "resource_tracker" not in line]
+    warned = [
+        line
+        for line in errors.splitlines()
+        if "Warning" in line and not ("resource_tracker: " in line and "/loky-" in line)
+    ]
     assert process.returncode == 130 and not warned, errors
     pids = [int(path.name.split("-")[-1]) for path in tmp_path.glob("pid-*")]
     wait_until(lambda: not any(map(psutil.pid_exists, pids)))
