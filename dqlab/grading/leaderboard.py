@@ -244,11 +244,13 @@ def words(ranked):
     return f"The gap to the minimum against the bits spent, a panel for every problem, baselines in grey. {who}"
 
 
-def main(arguments=None):
+def main(arguments=None, prog=None):
     """The command line."""
     from joblib import cpu_count
 
-    parser = argparse.ArgumentParser(description="Score the challenge's contestants and write the leaderboard.")
+    parser = argparse.ArgumentParser(
+        prog=prog, description="Score the challenge's contestants and write the leaderboard."
+    )
     parser.add_argument("--submissions", required=True, type=Path)
     parser.add_argument("--out", required=True, type=Path)
     parser.add_argument(
