@@ -288,9 +288,9 @@ def _parse_deadline(text: str) -> datetime.datetime:
     return due.replace(second=59) if len(text) <= len("2026-10-05 23:59") or text[16] != ":" else due
 
 
-def main(arguments=None):
+def main(arguments=None, prog=None):
     """The command line."""
-    parser = argparse.ArgumentParser(description=__doc__.split(":")[0])
+    parser = argparse.ArgumentParser(prog=prog, description=__doc__.split(":")[0])
     parser.add_argument("--submissions", required=True, type=Path)
     parser.add_argument("--out", required=True, type=Path)
     parser.add_argument("--assignment", help="by default the one that the notebooks name")
