@@ -26,7 +26,7 @@ $(LAB):   WITHIN := $(BOOK) $(GRADE)
 $(TEST):  WITHIN := $(BOOK) $(GRADE) $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help book test test-all check types kernels lint serve site pdf zip lab bench assignments grade leaderboard clean
+.PHONY: help book test test-all check types kernels lint serve site pdf zip lab bench assignments grade leaderboard public-copy clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
@@ -103,6 +103,10 @@ grade: $(GRADE) ## grade a folder: SUBMISSIONS=dir OUT=dir [ASSIGNMENT=name] [RO
 leaderboard: $(GRADE) ## score the challenge: SUBMISSIONS=dir OUT=dir [SECRET_FILE=file] [JOBS=1]
 	@test -n "$(SUBMISSIONS)" -a -n "$(OUT)" || { echo "Say whom to score and where to: make leaderboard SUBMISSIONS=dir OUT=dir [SECRET_FILE=file]"; exit 2; }
 	@$(BIN)/python -m dqlab.grading.leaderboard --submissions "$(SUBMISSIONS)" --out "$(OUT)" $(if $(SECRET_FILE),--secret-file "$(SECRET_FILE)") $(if $(JOBS),--jobs $(JOBS))
+
+public-copy: $(GRADE) ## the repository without solutions, to publish and to give to students: OUT=../public
+	@test -n "$(OUT)" || { echo "Say where to write it: make public-copy OUT=../public"; exit 2; }
+	@$(BIN)/dqlab public-copy "$(OUT)"
 
 clean: ## remove what was built (not the virtual environment, and not your work in notebooks/)
 	@test ! -d _build/html || $(if $(wildcard $(BIN)/python),$(BIN)/python,$(PYTHON)) book/_ext/rescue.py

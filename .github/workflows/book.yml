@@ -1,5 +1,7 @@
 # Publish the book: its pages, and the notebooks that their buttons open, go to the branch gh-pages.
 # Once, in the repository's settings: Pages, "Deploy from a branch", gh-pages.
+# A repository with book/coursework/masters holds the solutions and must stay private. Publish from the copy that
+# `dqlab public-copy` writes: this workflow runs there unchanged.
 name: Book
 
 on:
@@ -22,6 +24,9 @@ jobs:
       DQLAB_PAGES_BRANCH: gh-pages # the launch buttons open the notebooks there
     steps:
       - uses: actions/checkout@v4
+      - name: Warn if the solutions are public
+        if: ${{ !github.event.repository.private && hashFiles('book/coursework/masters/*.ipynb') != '' }}
+        run: echo "::warning::This public repository contains the solutions. Make it private, and publish the copy that dqlab public-copy writes."
       - uses: actions/setup-python@v5
         with:
           python-version: "3.12"

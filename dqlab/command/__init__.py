@@ -10,6 +10,7 @@ from .distortion import distortion as measure_distortion
 from .example import example
 from .names import known
 from .race import plot, run
+from .teaching import assignments, grade, leaderboard, public_copy
 
 EXAMPLES = """\b
 Examples:
@@ -18,7 +19,8 @@ Examples:
   dqlab bits ratq --dim 1000000  what a message costs
   dqlab distortion gradient.npy  error against bits, on your own array
   dqlab list quantizers          what there is, with its options
-  dqlab book chapters            the book, to open in JupyterLab"""
+  dqlab book chapters            the book, to open in JupyterLab
+  dqlab grade --help             how to grade a folder of submissions"""
 
 
 @click.group(epilog=EXAMPLES, context_settings={"help_option_names": ["-h", "--help"]})
@@ -27,5 +29,17 @@ def main() -> None:
     """How many bits does distributed optimisation need?"""
 
 
-for command in (example, run, plot, bits, measure_distortion, known, book):
+for command in (
+    example,
+    run,
+    plot,
+    bits,
+    measure_distortion,
+    known,
+    book,
+    assignments,
+    grade,
+    leaderboard,
+    public_copy,
+):
     main.add_command(command)

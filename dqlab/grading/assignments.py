@@ -183,9 +183,9 @@ def write(made, root):
         (root / name).write_bytes(content)
 
 
-def main(arguments=None):
+def main(arguments=None, prog=None):
     """Make the products of the named assignments, or of all; a broken master is reported and makes none."""
-    parser = argparse.ArgumentParser(description=__doc__.split(":")[0])
+    parser = argparse.ArgumentParser(prog, description="Make notebooks, graders and handouts from the masters.")
     parser.add_argument("names", nargs="*", help="assignments; all if none is named")
     parser.add_argument("--term", help="a new edition: every term in the products becomes this one")
     parser.add_argument("--root", type=Path, default=Path.cwd(), help="the project's folder (default: here)")

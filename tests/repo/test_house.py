@@ -231,6 +231,7 @@ def test_help_lists_every_command():
         "assignments",
         "grade",
         "leaderboard",
+        "public-copy",
         "kernels",
         "clean",
         "help",

@@ -22,16 +22,24 @@ exec "{make}" --no-print-directory "$@"
 INHERITED = ("GIT_", "JUPYTER", "MAKE", "MFLAGS", "PIP_", "PYTEST_", "PYTHONPATH", "VENV", "VIRTUAL_ENV")
 
 
-class Checkout:
-    """The working tree as the only commit of a new repository, in `folder`/course."""
+def copy_working_tree(target):
+    """Copy the project's files that git does not ignore."""
+    listing = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+    for name in subprocess.check_output(listing, cwd=ROOT, text=True).split("\0"):
+        if (ROOT / name).is_file():
+            (target / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy2(ROOT / name, target / name)
 
-    def __init__(self, folder):
+
+class Checkout:
+    """The working tree, or the folder `source`, as the only commit of a new repository, in `folder`/course."""
+
+    def __init__(self, folder, source=None):
         self.path, tools = folder / "course", folder / "tools"
-        listing = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
-        for name in subprocess.check_output(listing, cwd=ROOT, text=True).split("\0"):
-            if (ROOT / name).is_file():
-                (self.path / name).parent.mkdir(parents=True, exist_ok=True)
-                shutil.copy2(ROOT / name, self.path / name)
+        if source:
+            shutil.copytree(source, self.path)
+        else:
+            copy_working_tree(self.path)
         tools.mkdir()
         (tools / "make").write_text(MAKE.format(make=shutil.which("make")))
         (tools / "make").chmod(0o755)

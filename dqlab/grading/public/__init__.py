@@ -1,0 +1,1 @@
+"""The public copy of the course: the repository without masters, hidden tests and known submissions."""

@@ -1,0 +1,145 @@
+"""`dqlab public-copy` writes a copy without solutions, refuses where one would leak, and loses nothing."""
+
+import json
+import subprocess
+import sys
+
+import nbformat
+import pytest
+from click.testing import CliRunner
+
+from dqlab.command import main
+from dqlab.grading import assignments, masters
+from tests.support.tiny import tiny
+
+MASTER = "book/coursework/masters/tiny.ipynb"
+WORKSPACE = "import pathlib, sys; pathlib.Path(sys.argv[2], 'intro.md').write_text('readable')"
+
+
+def run_git(folder, *arguments):
+    identity = ["-c", "user.name=Test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false"]
+    subprocess.run(["git", *identity, *arguments], cwd=folder, check=True, capture_output=True)
+
+
+def write_files(folder, files):
+    for name, content in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(content if isinstance(content, bytes) else content.encode())
+
+
+def commit(folder, files):
+    write_files(folder, files)
+    run_git(folder, "init", "-q")
+    run_git(folder, "add", "--all")
+    run_git(folder, "commit", "-q", "-m", "Add files")
+
+
+def list_files(folder):
+    names = (path.relative_to(folder) for path in folder.rglob("*") if path.is_file())
+    return {name.as_posix() for name in names if name.parts[0] != ".git"}
+
+
+def copy(private, target, status=0):
+    result = CliRunner().invoke(main, ["public-copy", str(target), "--root", str(private)], catch_exceptions=False)
+    assert result.exit_code == status, result.output
+    return result.output
+
+
+@pytest.fixture(scope="module")
+def products(tmp_path_factory):
+    path = tmp_path_factory.mktemp("masters") / "tiny.ipynb"
+    nbformat.write(tiny(), path)
+    return {MASTER: path.read_bytes(), **assignments.products(masters.read(path))}
+
+
+@pytest.fixture
+def private(tmp_path, products):
+    others = {"README.md": "Hello", "book/intro.md": "raw", "book/workspace.py": WORKSPACE, ".gitignore": "_build/"}
+    commit(tmp_path / "private", products | others | {"tests/coursework/answers.py": "", "marks/grades.csv": "ada,9"})
+    return tmp_path / "private"
+
+
+@pytest.fixture
+def public(tmp_path):
+    return tmp_path / "new" / "public"
+
+
+def test_the_copy_has_the_course_and_nothing_private(private, public):
+    write_files(private, {"book/coursework/ada.ipynb": "{}"})
+    assert "book/coursework/ada.ipynb, marks/grades.csv" in copy(private, public)
+    assert list_files(public) == {
+        *(".gitignore", ".public-copy.json", "README.md", "book/intro.md", "book/workspace.py", "course/intro.md"),
+        *("book/coursework/tiny.ipynb", "dqlab/coursework/visible_tests/tiny/q1.py"),
+    }
+
+
+@pytest.mark.parametrize(
+    "source, name, words",
+    [
+        (MASTER, "book/old/tiny-2025.ipynb", "is a master"),
+        (MASTER, "book/tiny.ipynb.bak", "is a master"),
+        ("_build/coursework/tiny/solution.ipynb", "book/notes.ipynb", "gives away tiny q"),
+        ("_build/coursework/tiny/autograder.zip", "tests/data/upload.zip", "gives away tiny q1, hidden test"),
+    ],
+)
+def test_a_solution_under_another_name_stops_the_copy(private, public, products, source, name, words):
+    commit(private, {name: products[source]})
+    output = copy(private, public, status=1)
+    assert name in output and words in output and not public.exists()
+
+
+def test_a_solution_that_is_already_in_the_folder_stops_the_copy(private, public, products):
+    write_files(public, {"mine.ipynb": products["_build/coursework/tiny/solution.ipynb"]})
+    assert "mine.ipynb gives away" in copy(private, public, status=1)
+    assert list_files(public) == {"mine.ipynb"}
+
+
+def test_a_clone_of_the_private_repository_is_refused(private, tmp_path):
+    run_git(tmp_path, "clone", "-q", "private", "clone")
+    run_git(tmp_path / "clone", "rm", "-rq", ".")
+    commit(tmp_path / "clone", {"notes.txt": ""})
+    assert "history" in copy(private, tmp_path / "clone", status=1)
+
+
+def test_an_update_follows_the_private_repository_and_keeps_other_files(private, public):
+    commit(private, {"book/old.md": "old"})
+    copy(private, public)
+    commit(public, {"CNAME": "example.org"})
+    (private / "book/old.md").unlink()
+    (private / "README.md").write_text("Not yet committed")
+    copy(private, public)
+    assert (public / "README.md").read_text() == "Not yet committed"
+    assert list_files(public) & {"CNAME", "book/old.md"} == {"CNAME"}
+
+
+@pytest.mark.parametrize("is_update", [True, False])
+def test_a_file_that_was_edited_in_the_copy_is_not_overwritten(private, public, is_update):
+    if is_update:
+        copy(private, public)
+    write_files(public, {"README.md": "Mine"})
+    assert "would be lost: README.md" in copy(private, public, status=1)
+    assert (public / "README.md").read_text() == "Mine"
+
+
+def test_a_manifest_cannot_delete_files_outside_the_copy(private, public):
+    copy(private, public)
+    hashes = json.loads((public / ".public-copy.json").read_text())
+    write_files(
+        public, {"../README.md": "Hello", ".public-copy.json": json.dumps({"../README.md": hashes["README.md"]})}
+    )
+    copy(private, public)
+    assert (public.parent / "README.md").is_file()
+
+
+def test_wrong_folders_are_refused(private, public, tmp_path):
+    assert "overlaps" in copy(private, private / "public", status=1)
+    assert "overlaps" in copy(private, tmp_path, status=1)
+    copy(private, public)
+    assert "has no masters" in copy(public, tmp_path / "other", status=1)
+
+
+@pytest.mark.parametrize("command", ["assignments", "grade --help", "public-copy x"])
+def test_a_missing_extra_is_named(command, tmp_path):
+    code = f"import sys; sys.modules['nbformat'] = None; from dqlab.command import main; main({command.split()})"
+    done = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True)
+    assert done.returncode == 1 and "needs nbformat" in done.stderr and "Traceback" not in done.stderr
