@@ -1,26 +1,44 @@
 """Fill `notebooks/`, the folder that `make lab` opens: ``python book/workspace.py``.
 
 The folder is the user's. A file there is updated only while it is exactly as this script wrote it, and none is deleted.
+`--into FOLDER` fills another folder from the sources alone, so that it can be committed and published.
 """
 
 from __future__ import annotations
 
+import argparse
 import hashlib
 import json
 import re
 import sys
 from pathlib import Path
 
+import yaml
+
 ROOT = Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(ROOT / "book" / "_ext")]
+sys.path[:0] = [str(ROOT / "book" / "_ext"), str(ROOT)]
 
 from rescue import SOURCES, WORKSPACE, hash_file, read_manifest, rescue_work  # noqa: E402
+
+from dqlab._book.copies import Copy  # noqa: E402
+from dqlab._book.markdown import LINK  # noqa: E402
+from dqlab._book.sources import VALUES, Sources  # noqa: E402
 
 MANIFEST = ".manifest.json"
 PATTERNS = ["*.md", "*/*.md", "*/*.ipynb", "coursework/my_quantizer.py"]  # not the masters, which are one level deeper
 EDITION = '"id": "dqlab"'  # the cell that only a reader's edition has (_ext/edition.py)
-PAGE_LINK = re.compile(r"\]\((?:\.\./){3}book/([\w/-]+)\.html")
-SERVED = "http://localhost:8000"
+PAGE = re.compile(r"(?:\.\./){3}book/([\w/-]+)\.html(?:#(.*))?")
+ERRATUM = """\
+## {id}. {title}
+
+**The paper** ({paper}), {place}: {printed}
+
+**Charitable reading.** {reading}
+
+**Correction.** {correct}
+
+**Evidence.** {evidence} ([](/book/{chapter}.ipynb))
+"""
 
 
 def list_files(root: Path) -> list[str]:
@@ -29,24 +47,32 @@ def list_files(root: Path) -> list[str]:
     return sorted(name.as_posix() for name in names if not name.parts[0].startswith((".", "_")))
 
 
-def redirect_links(root: Path, name: str, text: str) -> str:
-    """Point an edition's links to the other notebooks, or to `make serve`: JupyterLab shows pages without style."""
+def redirect_links(copy: Copy, text: str) -> str:
+    """Point an edition's links to the neighbouring files, because JupyterLab shows built pages without style."""
 
     def redirect(link: re.Match[str]) -> str:
-        notebook = f"{link[1]}.ipynb"
-        if notebook != name and (root / "book" / notebook).is_file():
-            return f"](../{notebook}"
-        return f"]({SERVED}/book/{link[1]}.html"
+        page = PAGE.fullmatch(link[2])
+        if not page:
+            return link[0]
+        notebook = f"{page[1]}.ipynb"
+        label = "" if (page[2] or "").startswith("equation-") else page[2]  # an equation has no cell of its own
+        return copy.link_to(link[1], notebook if notebook in copy.files else f"{page[1]}.md", label)
 
-    return PAGE_LINK.sub(redirect, text)
+    return LINK.sub(redirect, text)
 
 
-def read_current(root: Path, name: str) -> bytes:
-    """Return a chapter with its outputs if the book is built, and any other file as it is in `book`."""
-    built = root / SOURCES / "book" / name
-    if name.endswith(".ipynb") and built.is_file() and EDITION in (text := built.read_text(encoding="utf-8")):
-        return redirect_links(root, name, text).encode()
-    return (root / "book" / name).read_bytes()
+def format_errata(root: Path) -> str:
+    """Return the entries of the page Errata as Markdown."""
+    errata = yaml.safe_load((root / "book" / "errata.yml").read_text(encoding="utf-8"))
+    return "\n".join(ERRATUM.format_map(entry | {"paper": entry["paper"].capitalize()}) for entry in errata)
+
+
+def read_current(root: Path, copy: Copy, outputs: bool) -> bytes:
+    """Return a chapter's edition if outputs are wanted and the book is built, or else the converted source."""
+    built = root / SOURCES / "book" / copy.name
+    if outputs and built.suffix == ".ipynb" and built.is_file() and EDITION in (text := built.read_text("utf-8")):
+        return redirect_links(copy, text).encode()
+    return copy.convert({"errata": format_errata(root)} if copy.name == "appendix/errata.md" else {})
 
 
 def write_atomically(path: Path, content: bytes) -> None:
@@ -57,12 +83,12 @@ def write_atomically(path: Path, content: bytes) -> None:
     part.replace(path)
 
 
-def update_workspace(root: Path) -> list[str]:
+def update_workspace(root: Path, into: Path | None = None) -> list[str]:
     """Add missing files and update unchanged ones. Return those that the user changed and the book has changed too."""
-    folder = root / WORKSPACE
+    folder, sources, files = into or root / WORKSPACE, Sources(root), list_files(root)
     written, outdated = read_manifest(folder / MANIFEST), []
-    for name in list_files(root):
-        content = read_current(root, name)
+    for name in files:
+        content = read_current(root, Copy(sources, name, files), outputs=into is None)
         current, present = hashlib.sha256(content).hexdigest(), hash_file(folder / name)
         if present in (None, current, written.get(name)):
             if present != current:
@@ -74,15 +100,54 @@ def update_workspace(root: Path) -> list[str]:
     return outdated
 
 
-def main() -> None:
+def store_values(root: Path) -> None:
+    """Store the values that the executed chapters glue into their text, for copies made without a build."""
+    import edition_outputs
+    import kept
+
+    values = {}
+    for name in Sources(root).chapters:
+        path = root / "book" / name
+        if not (executed := kept.find(path)):
+            sys.exit(f"book/{name} has not been executed. Run make book first.")
+        values[name] = edition_outputs.glued(kept.load(path, executed))
+    write_atomically(root / VALUES, (json.dumps(values, indent=1, ensure_ascii=False) + "\n").encode())
+
+
+def fill_workspace() -> None:
+    """Fill `notebooks/`, and tell the user what it holds."""
     rescue_work(ROOT)
     for name in update_workspace(ROOT):
         print(f"Kept your {WORKSPACE}/{name}. To get the book's current version, rename yours and run make lab again.")
     print(f"Your notebooks are in {WORKSPACE}/. No make command deletes or overwrites what you save there.")
-    if (ROOT / SOURCES).is_dir():
-        print("Links to the book's pages work while make serve runs.")
-    else:
-        print("The book is not built, so the chapters have no outputs. To get them, run make book and then make lab.")
+    if not (ROOT / SOURCES).is_dir():
+        print("The book is not built, so a chapter shows its figures and tables when you run its cells.")
+
+
+def fill_folder(folder: Path) -> None:
+    """Fill another folder from the sources."""
+    if folder.resolve().is_relative_to(ROOT / "book"):
+        sys.exit(f"{folder} is among the book's sources. Name a folder outside book/.")
+    for name in update_workspace(ROOT, folder):
+        print(f"Kept your {folder / name}. To get the book's current version, rename yours and run this again.")
+    print(f"The chapters and assignments are in {folder}.")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description="Write the chapters and assignments, to open in JupyterLab.")
+    choice = parser.add_mutually_exclusive_group()
+    choice.add_argument("--into", type=Path, metavar="FOLDER", help=f"write there, without outputs, not to {WORKSPACE}")
+    choice.add_argument("--store-values", action="store_true", help=f"update {VALUES} from the executed chapters")
+    arguments = parser.parse_args()
+    try:
+        if arguments.store_values:
+            store_values(ROOT)
+        elif arguments.into:
+            fill_folder(arguments.into)
+        else:
+            fill_workspace()
+    except OSError as error:
+        sys.exit(f"{error.filename}: {error.strerror}")
 
 
 if __name__ == "__main__":

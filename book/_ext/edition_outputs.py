@@ -11,6 +11,7 @@ import re
 from base64 import b64encode
 
 from bs4 import BeautifulSoup
+from myst_nb.core.variables import format_plain_text
 from nbformat import NotebookNode
 from nbformat.v4 import new_output
 
@@ -22,12 +23,14 @@ WAITS = new_output("stream", text="Choose your answer first. Then run this cell,
 
 
 def glued(notebook: NotebookNode) -> dict[str, str]:
-    """What a chapter's code has named for its text, as Python writes it."""
+    """The text of every `glue:text` role in an executed chapter, by the role's content."""
     found = {}
     for output in (output for cell in notebook.cells for output in cell.get("outputs", [])):
         if RECORD in output.get("data", {}):
             found[output.metadata["scrapbook"]["name"]] = output.data[RECORD]
-    return found
+    text = "\n".join(cell.source for cell in notebook.cells if cell.cell_type == "markdown")
+    roles = ((content, *content.partition(":")) for content in re.findall(r"\{glue:text\}`([^`]+)`", text))
+    return {content: format_plain_text(found[name], form) for content, name, _, form in roles if name in found}
 
 
 def still(outputs: list[NotebookNode]) -> tuple[list[NotebookNode], bool]:

@@ -1,7 +1,7 @@
 """Buttons that open a page's notebook on Binder, Colab or a JupyterHub, and one to suggest an edit: all from the line ``repository:`` in `_config.yml`.
 
 If the site is pushed to a branch, which ``DQLAB_PAGES_BRANCH`` names, they open the readers' editions there.
-Otherwise they open the sources in the configured branch.
+Otherwise they open the configured branch: the readable copies in `course/` if it has them, or else the sources.
 """
 
 from __future__ import annotations
@@ -46,7 +46,9 @@ def places(owner: str, name: str, page: str, pages_branch: str = "") -> list[dic
     """The buttons for the notebook of a page."""
     branch = pages_branch or read_source_branch()
     ref = quote(branch or "HEAD", safe="")
-    notebook = quote(f"_sources/{page}.ipynb" if pages_branch else f"{page}.ipynb")
+    copy = f"course/{page.removeprefix('book/')}.ipynb"
+    source = copy if (CONFIG.parent / copy).is_file() else f"{page}.ipynb"
+    notebook = quote(f"_sources/{page}.ipynb" if pages_branch else source)
     pull = {"repo": f"https://github.com/{owner}/{name}", "urlpath": f"lab/tree/{name}/{notebook}"}
     if branch:
         pull["branch"] = branch

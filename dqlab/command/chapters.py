@@ -6,47 +6,40 @@ from pathlib import Path
 
 import click
 
-PARTS = ("differential", "precision", "collaborative", "adaptive", "workbench")
-
 
 @click.command(epilog="\b\nExample:\n  dqlab book chapters\n  jupyter lab chapters")
 @click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
 def book(folder: Path) -> None:
     """Write the chapters of the book into FOLDER, to open and change."""
-    import shutil
     from importlib.util import find_spec
 
-    found = chapters()
-    if not found:
-        raise click.ClickException("this installation has no chapters; install dqlab from a wheel, or from its sources")
+    from dqlab._book.copies import BIBLIOGRAPHY, GLOSSARY, Copy
+    from dqlab._book.sources import Sources
+
+    sources = Sources(find_root())
+    found = [*sources.chapters, BIBLIOGRAPHY, GLOSSARY]
     there = [place for place in found if (folder / place).exists()]
     if there:
         raise click.UsageError(f"{folder / there[0]} is there, and may be yours; name another folder")
     try:
-        for place, source in found.items():
+        for place in found:
             (folder / place).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(source, folder / place)
+            (folder / place).write_bytes(Copy(sources, place, found).convert())
     except OSError as error:
         raise click.UsageError(f"{folder} cannot be written: {error.strerror}") from error
-    click.echo(f"{folder}: {len(found)} chapters. Open them with: jupyter lab {folder}")
+    click.echo(f"{folder}: {len(sources.chapters)} chapters. Open them with: jupyter lab {folder}")
     if find_spec("myst_nb") is None:
         click.echo("They need myst-nb and JupyterLab: pip install myst-nb jupyterlab jupyterlab-myst")
 
 
-def chapters() -> dict[str, Path]:
-    """Where every chapter lies, by its place in the book."""
-    root = Path(__file__).resolve().parents[2]
-    checkout = root / "book"
-    if (root / "_toc.yml").is_file():
-        files = {
-            path.relative_to(checkout).as_posix(): path for part in PARTS for path in (checkout / part).glob("*.ipynb")
-        }
-        return dict(sorted(files.items()))
-    from importlib.metadata import files as installed
+def find_root() -> Path:
+    """Return the folder with `_toc.yml` and `book`: the checkout, or the data folder of the installed package."""
+    from importlib.metadata import files
 
-    found = {}
-    for file in installed("dqlab") or ():
-        _, mark, place = file.as_posix().partition("share/dqlab/book/")
-        if mark and place.endswith(".ipynb"):
-            found[place] = Path(str(file.locate()))
-    return dict(sorted(found.items()))
+    checkout = Path(__file__).resolve().parents[2]
+    if (checkout / "_toc.yml").is_file():
+        return checkout
+    for file in files("dqlab") or ():
+        if file.as_posix().endswith("share/dqlab/_toc.yml"):
+            return Path(str(file.locate())).parent
+    raise click.ClickException("this installation has no chapters; install dqlab from a wheel, or from its sources")

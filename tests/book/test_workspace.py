@@ -8,6 +8,8 @@ import pytest
 import rescue
 import yaml
 
+from dqlab._book.copies import Copy
+from dqlab._book.sources import Sources
 from tests.conftest import ROOT
 from tests.support.book import script
 
@@ -32,6 +34,8 @@ def root(tmp_path):
     """A project with two chapters, an assignment and its master."""
     for name in ("part/one", "part/two", "coursework/task", "coursework/masters/task"):
         write(tmp_path / "book" / f"{name}.ipynb", name)
+    for name, text in {"_toc.yml": "", "book/references.bib": "", "book/values.json": "{}"}.items():
+        write(tmp_path / name, text)
     return tmp_path
 
 
@@ -78,13 +82,25 @@ def test_a_damaged_manifest_costs_no_work(root, manifest):
     assert read_notebooks(root)["part/one.ipynb"] == "edited"
 
 
-def test_links_lead_to_other_notebooks_or_to_the_served_pages(root):
+def test_links_of_an_edition_lead_to_the_neighbouring_files(root):
     text = "[a](../../../book/part/two.html#x) [b](../../../book/part/one.html) [c](../../../book/errata.html#y)"
-    assert workspace.redirect_links(root, "part/one.ipynb", text).split() == [
-        "[a](../part/two.ipynb#x)",
-        "[b](http://localhost:8000/book/part/one.html)",
-        "[c](http://localhost:8000/book/errata.html#y)",
+    text += " [d](../../../book/part/one.html#z) [e](../../../book/absent.html) [f](../../../book/coursework/task.html)"
+    copy = Copy(Sources(root), "part/one.ipynb", [*workspace.list_files(root), "errata.md"])
+    assert workspace.redirect_links(copy, text).split() == [
+        "[a](two.ipynb#cell-id=label-x)",
+        "b",
+        "[c](../errata.md)",
+        "[d](one.ipynb#cell-id=label-z)",
+        "e",
+        "[f](../coursework/task.ipynb)",
     ]
+
+
+def test_another_folder_is_filled_from_the_sources_and_keeps_edits(built):
+    write(built / "course/part/two.ipynb", "edited")
+    assert workspace.update_workspace(built, built / "course") == ["part/two.ipynb"]
+    assert [(built / f"course/part/{name}.ipynb").read_text() for name in ("one", "two")] == ["part/one", "edited"]
+    assert not (built / "notebooks").exists()
 
 
 def test_copies_and_edits_are_rescued_from_a_build_without_a_manifest(built):

@@ -18,7 +18,7 @@ from tests.conftest import ROOT
 def wheel(tmp_path_factory):
     """The wheel, built from a copy: setuptools leaves folders where it builds."""
     source, out = tmp_path_factory.mktemp("source"), tmp_path_factory.mktemp("wheel")
-    for name in ("pyproject.toml", "README.md", "LICENSE", "LICENSE-TEXT"):
+    for name in ("pyproject.toml", "_toc.yml", "README.md", "LICENSE", "LICENSE-TEXT"):
         shutil.copy(ROOT / name, source)
     shutil.copytree(ROOT / "dqlab", source / "dqlab", ignore=shutil.ignore_patterns("__pycache__"))
     shutil.copytree(ROOT / "book", source / "book", ignore=shutil.ignore_patterns("_*", "coursework"))
@@ -74,6 +74,8 @@ def test_an_installed_package_has_the_chapters(wheel, tmp_path):
     assert sorted(
         p.relative_to(tmp_path / "chapters").as_posix() for p in (tmp_path / "chapters").rglob("*.ipynb")
     ) == sorted(chapters)
+    simq = (tmp_path / "chapters" / "precision" / "simq.ipynb").read_text("utf8")
+    assert "**Theorem 11.1 (" in simq and "One message of 8 bits" in simq and "}`" not in simq
 
 
 @pytest.mark.parametrize(

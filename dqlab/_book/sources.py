@@ -1,0 +1,86 @@
+"""The book's table of contents, labels, citations and stored values, read from its sources."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+from .bibliography import parse_entries
+
+VALUES = "book/values.json"
+HEADING = re.compile(r"^#+ (.*)", re.MULTILINE)
+TOC_LINE = re.compile(r"^[ -]*(caption|numbered|file): *(\S+)", re.MULTILINE)
+STATEMENT = re.compile(r"^ *:{3,}\{(?:prf:(?!proof)(\w+)|(exercise))\}.*\n((?: *:[\w-]+:.*\n)*)", re.MULTILINE)
+EQUATION = re.compile(r"\$\$.+?\$\$(?: *\(([\w-]+)\))?", re.DOTALL)
+TARGET = re.compile(r"^\(([\w-]+)\)=\n+(?:#+ (.*))?", re.MULTILINE)
+
+
+class Target(NamedTuple):
+    """The file that defines a label, and the text of a reference to it."""
+
+    file: str
+    text: str
+
+
+class Sources:
+    """An index of the book under `root`, the folder with `_toc.yml`. File names are relative to `root / "book"`."""
+
+    def __init__(self, root: Path) -> None:
+        self.folder = root / "book"
+        self.chapters = list(list_chapters((root / "_toc.yml").read_text(encoding="utf-8")))
+        self.entries = parse_entries((self.folder / "references.bib").read_text(encoding="utf-8"))
+        self.values: dict[str, dict[str, str]] = json.loads((root / VALUES).read_text(encoding="utf-8"))
+        self.targets: dict[str, Target] = {}
+        pages = sorted(path.relative_to(self.folder).as_posix() for path in self.folder.glob("*/*.md"))
+        for number, name in enumerate([*self.chapters, *pages], 1):
+            for label, text in find_labels(self.read_text(name), number):
+                self.targets[label] = Target(name, text)
+
+    def read_text(self, name: str) -> str:
+        """Return the Markdown of a page or a notebook."""
+        text = (self.folder / name).read_text(encoding="utf-8")
+        if name.endswith(".md"):
+            return text
+        cells = json.loads(text)["cells"]
+        return "\n\n".join("".join(cell["source"]) for cell in cells if cell["cell_type"] == "markdown")
+
+    def read_title(self, name: str) -> str:
+        """Return the first heading of a page or a notebook, or else its name."""
+        heading = HEADING.search(self.read_text(name)) if (self.folder / name).is_file() else None
+        return heading[1] if heading else Path(name).stem
+
+
+def list_chapters(toc: str) -> Iterator[str]:
+    r"""Yield the notebooks of the numbered parts, in order.
+
+    >>> list(list_chapters("- caption: I\n  numbered: true\n  - file: book/a/b\n- caption: II\n  - file: book/c"))
+    ['a/b.ipynb']
+    """
+    numbered = False
+    for key, value in TOC_LINE.findall(toc):
+        if key != "file":
+            numbered = key == "numbered" and value == "true"
+        elif numbered:
+            yield f"{value.removeprefix('book/')}.ipynb"
+
+
+def find_labels(text: str, chapter: int) -> Iterator[tuple[str, str]]:
+    r"""Yield each label with the text of a reference to it. Like Sphinx, count each kind of statement separately.
+
+    >>> dict(find_labels(":::{prf:lemma}\n:::\n:::{prf:lemma} Descent\n:label: descent\n:::\n$$x$$ (step)", 3))
+    {'descent': 'Lemma 3.2', 'step': '(3.1)'}
+    """
+    counts: Counter[str] = Counter()
+    for statement, exercise, options in STATEMENT.findall(text):
+        kind = (statement or exercise).capitalize()
+        counts[kind] += 1
+        if label := re.search(r":label: *(\S+)", options):
+            yield label[1], f"{kind} {chapter}.{counts[kind]}"
+    for count, name in enumerate(filter(None, EQUATION.findall(text)), 1):
+        yield name, f"({chapter}.{count})"
+    for name, heading in TARGET.findall(text):
+        yield name, heading or "this passage"

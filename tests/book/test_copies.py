@@ -1,0 +1,132 @@
+"""The chapters that students get without a built book: `book/workspace.py --into` and `dqlab book`."""
+
+import json
+import re
+import subprocess
+import sys
+
+import nbformat
+import pytest
+import yaml
+from bs4 import BeautifulSoup
+from pybtex.database import parse_file
+
+from dqlab._book.copies import MACROS, Copy
+from dqlab._book.sources import Sources
+from tests.conftest import ROOT
+from tests.support.book import CHAPTERS
+
+HTML = ROOT / "_build" / "html"
+RAW = re.compile(r"\{[\w:-]+\}`|:::|```\{|^\([\w-]+\)=$|\[\]\(|\\(?:norm|inner|R|E)(?![a-zA-Z])", re.MULTILINE)
+ADDRESS = re.compile(r"\]\((?!\w+:|#)([^()\s]+)\)")
+WORKSPACE = [str(ROOT / "book" / "workspace.py"), "--into"]
+COMMANDS = {"workspace": WORKSPACE, "dqlab book": ["-c", "from dqlab.command import main; main()", "book"]}
+STORE = "run make book, then python book/workspace.py --store-values"
+
+
+def read_text(path):
+    if path.suffix == ".md":
+        return path.read_text("utf8")
+    cells = json.loads(path.read_bytes())["cells"]
+    return "\n\n".join("".join(cell["source"]) for cell in cells if cell["cell_type"] == "markdown")
+
+
+@pytest.fixture(scope="module")
+def sources():
+    return Sources(ROOT)
+
+
+@pytest.fixture(scope="module", params=COMMANDS)
+def folder(request, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("course")
+    subprocess.run([sys.executable, *COMMANDS[request.param], folder], check=True, capture_output=True)
+    return folder
+
+
+@pytest.fixture(scope="module")
+def texts(folder):
+    return {path: read_text(path) for path in [*folder.rglob("*.ipynb"), *folder.rglob("*.md")]}
+
+
+def test_no_role_directive_or_key_is_left(texts, sources):
+    keys = {*sources.targets, *sources.entries, *(key for values in sources.values.values() for key in values)}
+    keys = {key for key in keys if not key.isalpha()}  # "troubles" is also a word
+    assert len(texts) > len(CHAPTERS) and "may-simq-theorem-4-1" in keys
+    for path, text in texts.items():
+        prose = re.sub(r"(?s)^```\w*\n.*?^```$|(?<!\})`[^`\n]+`", "code", text, flags=re.MULTILINE)
+        assert not RAW.findall(prose), path
+        assert not keys.intersection(re.findall(r"[\w-]+", ADDRESS.sub("]", prose))), path
+
+
+def test_links_lead_to_files_and_cells_of_the_copy(folder, texts):
+    links = {(path.parent, address) for path, text in texts.items() for address in ADDRESS.findall(text)}
+    assert (folder / "precision", "oracles.ipynb#cell-id=label-may-thm-2-3") in links
+    for parent, address in links:
+        file, _, cell = address.partition("#cell-id=")
+        assert (parent / file).is_file() and (parent / file).resolve().is_relative_to(folder), address
+        assert not cell or f'"id": "{cell}"' in (parent / file).read_text("utf8"), address
+
+
+def test_notebooks_are_valid_and_have_the_code_of_the_book(folder):
+    for path in folder.rglob("*.ipynb"):
+        cells = json.loads(path.read_bytes())["cells"]
+        assert len({cell["id"] for cell in cells}) == len(cells), path
+        nbformat.validate(nbformat.read(path, as_version=4))
+        code = {cell["id"]: "".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"}
+        for cell in nbformat.read(ROOT / "book" / path.relative_to(folder), as_version=4).cells:
+            assert cell.cell_type != "code" or code[cell.id].endswith(cell.source), path
+
+
+def test_an_assignment_keeps_its_cells_when_a_role_is_resolved(sources):
+    cell = nbformat.v4.new_markdown_cell("By {prf:ref}`may-simq-theorem-4-1`,\n$$x$$", id="q1", metadata={"a": 1})
+    copy = Copy(sources, "coursework/task.ipynb", sources.chapters)
+    content = copy.convert_assignment(nbformat.writes(nbformat.v4.new_notebook(cells=[cell])).encode())
+    link = "[Theorem 11.1](../precision/simq.ipynb#cell-id=label-may-simq-theorem-4-1)"
+    assert nbformat.reads(content.decode(), as_version=4).cells == [cell | {"source": f"By {link},\n$$x$$"}]
+
+
+def test_every_glued_value_is_stored(sources):
+    for name in sources.chapters:
+        used = set(re.findall(r"\{glue:text\}`([^`]+)`", read_text(ROOT / "book" / name)))
+        assert used <= sources.values.get(name, {}).keys(), f"{name}: {STORE}"
+
+
+def test_chapters_macros_and_bibliography_are_read_as_the_build_reads_them(sources):
+    assert [ROOT / "book" / name for name in sources.chapters] == CHAPTERS
+    config = yaml.safe_load((ROOT / "_config.yml").read_text("utf8"))
+    assert MACROS == config["sphinx"]["config"]["mathjax3_config"]["tex"]["macros"]
+    entries = parse_file(ROOT / "book" / "references.bib").entries
+    assert {key: set(entry) for key, entry in sources.entries.items()} == {
+        key: {field.lower() for field in [*entry.fields, *entry.persons]} for key, entry in entries.items()
+    }
+
+
+def test_numbers_of_statements_are_those_of_the_built_pages(sources):
+    for name in sources.chapters:
+        html = (HTML / "book" / name).with_suffix(".html").read_text("utf8")
+        page = BeautifulSoup(re.sub(r"(?s)<(svg|script|pre)\b.*?</\1>", "", html), "html.parser")
+        built = {
+            box["id"].removeprefix("equation-"): number.get_text().strip().rstrip("#")
+            for box in page.select("div.proof[id], div.exercise[id], div.math[id]")
+            if (number := box.select_one(".caption-number, .eqno"))
+        }
+        ours = {label: text for label, (file, text) in sources.targets.items() if file == name}
+        assert built and built.items() <= ours.items(), name
+
+
+def test_stored_values_are_those_of_the_built_pages(sources):
+    """Timings and the last digits of long runs depend on the machine, so a fifth of the values may differ."""
+    same = []
+    for name in sources.chapters:
+        html = (HTML / "book" / name).with_suffix(".html").read_text("utf8")
+        shown = BeautifulSoup("".join(re.findall(r'<span class="pasted-text">.*?</span>', html)), "html.parser")
+        keys = re.findall(r"\{glue:text\}`([^`]+)`", read_text(ROOT / "book" / name))
+        same += [sources.values[name].get(key) == span.get_text() for key, span in zip(keys, shown, strict=True)]
+    assert sum(same) > 0.8 * len(same), STORE
+
+
+@pytest.mark.parametrize(("name", "words"), [(ROOT / "book", "outside book/"), ("file/course", "Not a directory")])
+def test_a_bad_folder_is_refused(name, words, tmp_path):
+    (tmp_path / "file").touch()
+    done = subprocess.run([sys.executable, *WORKSPACE, name], cwd=tmp_path, capture_output=True, text=True)
+    assert done.returncode == 1 and words in done.stderr and "Traceback" not in done.stderr
