@@ -3,6 +3,8 @@
 from docutils import nodes
 from sphinx.util.docutils import SphinxDirective
 
+IN_COLOUR = 6  # the size of the palette
+
 
 class Baselines(SphinxDirective):
     """A picture of the gap against the bits, and the scores behind it."""
@@ -15,22 +17,32 @@ class Baselines(SphinxDirective):
         from dqlab.coursework.challenge import keep
 
         self.env.note_dependency(str(keep.KEPT))
-        scores = sorted(challenge.baseline_scores(), key=lambda score: -score.points)
-        floats = [score for score in scores if score.name == "float32"]
-        others = [score for score in scores if score.name != "float32"]
-        figure = challenge.pictures.curves(others, floats, called="32-bit floats", columns=2)
+        self.env.note_dependency(str(keep.EXTENDED))
+        scores = sorted(challenge.baseline_scores(extended=True), key=lambda score: -score.points)
+        figure = challenge.pictures.curves(scores[:IN_COLOUR], scores[IN_COLOUR:], called="the others", columns=2)
         best = ", ".join(
-            f"on {problems[0].name} {min(zip((p.curve[-1] for p in problems), others))[1].name}"
-            for problems in zip(*(score.problems for score in others))
+            f"on {problems[0].name} {min(zip((p.curve[-1] for p in problems), scores))[1].name}"
+            for problems in zip(*(score.problems for score in scores))
         )
         words = f"The gap to the minimum against the bits spent, a panel for each problem. With the largest budget the closest are: {best}."
-        rows = {
-            score.name: {problem.name: f"{round(problem.score, 2) + 0.0:.2f}" for problem in score.problems}
-            | {"all": f"{round(score.points, 3) + 0.0:.3f}"}
+        totals = {
+            score.name: {"score": _format(score.points, 3), "unbiased": "yes" if score.unbiased else "no"}
             for score in scores
         }
-        table = figures.table(pd.DataFrame(rows).T.rename_axis("baseline"), "Scores of the baselines, in digits")
-        return [nodes.raw("", figures.show(figure, words).html + table.html, format="html")]
+        parts = {score.name: {p.name: _format(p.score, 2) for p in score.problems} for score in scores}
+        tables = [
+            figures.table(pd.DataFrame(rows).T.rename_axis("baseline"), caption, fold=fold).html
+            for rows, caption, fold in (
+                (totals, "Scores of the baselines, in digits", False),
+                (parts, "Scores on each problem", True),
+            )
+        ]
+        return [nodes.raw("", figures.show(figure, words).html + "".join(tables), format="html")]
+
+
+def _format(points, decimals):
+    """A score without a negative zero."""
+    return f"{round(points, decimals) + 0.0:.{decimals}f}"
 
 
 def setup(app):

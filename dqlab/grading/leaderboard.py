@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 from .._provenance.sources import SOURCE_DIGEST
-from ..coursework.challenge import baselines, keep, pictures, rules, scoring, sources
+from ..coursework.challenge import baselines, extended_baselines, keep, pictures, rules, scoring, sources
 from ..lab.store import write_atomically
 from . import contestants, sandbox
 from .by_hand import plain
@@ -48,6 +48,7 @@ def board(folder, out, secret=None, jobs=1, progress=True, start=None):
     ------
     ValueError
         If there are no contestants, or a baseline fails: then the machine is to blame, not the contestants.
+        One of the ``extended_baselines`` that fails is left out, with a warning.
     """
     found, out = contestants.find(folder), Path(out)
     if not found:
@@ -56,8 +57,7 @@ def board(folder, out, secret=None, jobs=1, progress=True, start=None):
     seed = seed_of(_secret(out, secret))
     trusted = contestants.in_the_open(out / "caches") if start is None else start
     start = contestants.in_sandbox(out / "caches") if start is None else start
-    entries = [contestants.Contestant(name, "", sources.of_class(c)) for name, c in baselines.BASELINES.items()]
-    known = _all(entries, out, seed, jobs, progress, trusted, "baselines")
+    known = _all(_enter(baselines.BASELINES), out, seed, jobs, progress, trusted, "baselines")
     for one in known:
         if not one.accepted:
             reason = f"{one.rule}: {one.reason}"
@@ -65,8 +65,18 @@ def board(folder, out, secret=None, jobs=1, progress=True, start=None):
                 f"the baseline {one.name} fails on this machine, so nobody is scored ({reason}); try again"
             )
     scores = _all(found, out, seed, jobs, progress, start, "contestants")
-    write(out, rank(scores), known)
+    # Last, and never fatal: they are for comparison only, and must not affect whether or how a contestant is scored.
+    extended = _all(_enter(extended_baselines.BASELINES), out, seed, jobs, progress, trusted, "extended baselines")
+    for one in extended:
+        if not one.accepted:
+            print(f"WARNING: the baseline {one.name} is left out ({one.rule}: {one.reason}).", file=sys.stderr)
+    write(out, rank(scores), known + extended)
     return rank(scores)
+
+
+def _enter(classes):
+    """Baselines as contestants without a file."""
+    return [contestants.Contestant(name, "", sources.of_class(one)) for name, one in classes.items()]
 
 
 def seed_of(secret):

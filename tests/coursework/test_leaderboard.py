@@ -5,7 +5,7 @@ import os
 
 import pytest
 
-from dqlab.coursework.challenge import baselines, processes, scoring, sources
+from dqlab.coursework.challenge import baselines, extended_baselines, processes, scoring, sources
 from dqlab.grading import contestants, leaderboard, sandbox
 from tests.support.challenge import _short
 
@@ -68,6 +68,7 @@ def quick(monkeypatch):
     monkeypatch.setattr(scoring, "tasks", _short)
     scoring.reference.cache_clear()
     monkeypatch.setattr(baselines, "BASELINES", {"float32": baselines.Floats})
+    monkeypatch.setattr(extended_baselines, "BASELINES", {})
     yield
     scoring.reference.cache_clear()
 

@@ -16,7 +16,7 @@ Write a class, see what it gets::
     challenge.score(MyQuantizer)
 """
 
-from . import baselines, pictures
+from . import baselines, extended_baselines, pictures
 from .keep import baseline_scores
 from .problems import PUBLIC_SEED, Task, answer, gap, tasks
 from .rules import BUDGETS, Rejected, message_cost
@@ -34,6 +34,7 @@ __all__ = [
     "answer",
     "baseline_scores",
     "baselines",
+    "extended_baselines",
     "gap",
     "message_cost",
     "over_link",

@@ -49,7 +49,7 @@ def curves(scores, others=(), rest=(), called="baselines", columns=5):
     with style():
         rows = -(-len(names) // columns)
         figure = Figure(figsize=(0.5 + 2.1 * columns, 0.4 + 2.5 * rows), layout="constrained")
-        panels = figure.subplots(rows, columns, sharex=True, sharey=True, squeeze=False).ravel()
+        panels = figure.subplots(rows, columns, sharex=True, sharey="row", squeeze=False).ravel()
         for name, axes in zip(names, panels):
             axes.set_title(name)
             axes.set_xscale("log", base=2)
