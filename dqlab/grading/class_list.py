@@ -49,6 +49,17 @@ def complete_grades(
     return [rows[student] for student in sorted(rows)]
 
 
+def collect_names(found: Sequence[Submission], roster: Sequence[Student]) -> dict[str, str]:
+    """Each student's name: the roster's or, failing that, the one in the export.
+
+    >>> collect_names([], [Student("ada", name="Ada Lovelace")])
+    {'ada': 'Ada Lovelace'}
+    """
+    origins = {one.student: one.origin_of(one.source) for one in found}
+    exported = {student: origin.name for student, origin in origins.items() if origin and not origin.members}
+    return exported | {student.id: student.name for student in roster if student.name}
+
+
 def check_times(found: Sequence[Submission], due: datetime.datetime | None) -> list[str]:
     """A remark for the overview if some submissions cannot be compared with the deadline."""
     if due is None:

@@ -8,8 +8,10 @@ graded. ``guard.py`` says what cannot be guaranteed.
 
 import argparse
 import datetime
+import functools
 import hashlib
 import json
+import math
 import re
 import shutil
 import sys
@@ -22,7 +24,22 @@ from tqdm import tqdm
 
 from .._provenance.sources import SOURCE_DIGEST
 from ..lab.store import write_atomically
-from . import answers, autograder, by_hand, class_list, launch, marks, notebooks, reports, sandbox, stops, submissions
+from . import (
+    answers,
+    autograder,
+    by_hand,
+    class_list,
+    executed,
+    launch,
+    marks,
+    notebooks,
+    reports,
+    sandbox,
+    stops,
+    submissions,
+    unanswered,
+)
+from .gradebook import uploads
 
 REFERENCE = "reference"
 
@@ -49,7 +66,19 @@ class Setting(NamedTuple):
         return f"{re.sub('[^a-z0-9]+', '-', student)[:40]}-{digest}"
 
 
-def grade(folder, out, root, assignment=None, roster=None, limits=None, jobs=None, progress=True, due=None):
+def grade(
+    folder,
+    out,
+    root,
+    assignment=None,
+    roster=None,
+    limits=None,
+    jobs=None,
+    progress=True,
+    due=None,
+    column=None,
+    out_of=None,
+):
     """Grade all submissions in a folder.
 
     Parameters
@@ -63,7 +92,7 @@ def grade(folder, out, root, assignment=None, roster=None, limits=None, jobs=Non
     assignment : str, optional
         Its name; by default the one that the notebooks name.
     roster : path-like, optional
-        A CSV with the students' ids.
+        A table with the students' ids, or a platform's gradebook or class list, from which ``gradebook.csv`` is made.
     limits : dqlab.grading.sandbox.Limits, optional
         What a submission may use.
     jobs : int, optional
@@ -72,6 +101,10 @@ def grade(folder, out, root, assignment=None, roster=None, limits=None, jobs=Non
         Whether to show a progress bar.
     due : datetime.datetime, optional
         The deadline. Work that the export dates after it is listed as late, and loses no points.
+    column : str, optional
+        The gradebook's column for the marks; by default the one with the assignment's title, or a new one.
+    out_of : float, optional
+        The maximum of that column, if the gradebook does not give it.
 
     Returns
     -------
@@ -81,15 +114,18 @@ def grade(folder, out, root, assignment=None, roster=None, limits=None, jobs=Non
     Raises
     ------
     ValueError
-        If there is nothing to grade, the assignment is not clear, or the reference solution does not get full marks here.
+        If there is nothing to grade, the assignment or its column is not clear, or the reference solution does not get full marks here.
     """
     out, root = Path(out), Path(root)
-    students = submissions.read_roster(roster) if roster else ()
+    students, sheet = uploads.read_class(Path(roster), out) if roster else ((), None)
+    if (column or out_of) and not sheet:
+        raise ValueError("column, out-of: these need a platform's gradebook or class list as the roster")
     found, unclaimed = submissions.sort(folder, students, assignment)
     if not found:
         raise ValueError(f"submissions: there is no notebook in {folder}")
     limits = sandbox.Limits() if limits is None else limits
     graded = autograder.load(assignment or guess(found), root)
+    target = uploads.choose_target(sheet, graded, out, column, out_of) if sheet else None
     hidden = (folder, out, root / "book" / "coursework" / "masters", root / "_build")
     caches = graded.zip.parent / "caches" / SOURCE_DIGEST[:16]
     setting = Setting(graded, limits, out, caches, hidden)
@@ -98,7 +134,7 @@ def grade(folder, out, root, assignment=None, roster=None, limits=None, jobs=Non
     found = [_right_assignment(one, graded.name) for one in found]
     wanted = [one for one in found if one.is_there]
     results = _run_all(setting, wanted, jobs or cpu_count(), progress)
-    return report(setting, found, results, unclaimed, students, due)
+    return report(setting, found, results, unclaimed, students, due, target)
 
 
 def guess(found):
@@ -202,6 +238,8 @@ def _result(setting, one):
     cells, questions = notebooks.read(data), setting.autograder.questions
     result = stops.explained(result, cells, questions)
     result["answers"] = answers.find(cells, questions, beside)
+    result["notebook"] = executed.build_notebook(cells, result.pop("outputs", {}), questions)
+    result["unanswered"] = unanswered.find_questions(cells, setting.autograder, result["answers"])
     if not result.get("unsure"):  # if the machine may be to blame, the next run tries again
         write_atomically(path, json.dumps(result, sort_keys=True).encode())
     return one.student, result
@@ -219,7 +257,7 @@ def _graded(setting, one, result):
     )
 
 
-def report(setting, found, results, unclaimed=(), roster=(), due=None):
+def report(setting, found, results, unclaimed=(), roster=(), due=None, target=None):
     """Write grades and feedback.
 
     Parameters
@@ -234,6 +272,8 @@ def report(setting, found, results, unclaimed=(), roster=(), due=None):
         Everyone on it gets a row.
     due : datetime.datetime, optional
         The deadline.
+    target : dqlab.grading.gradebook.uploads.Target, optional
+        The gradebook to fill in.
 
     Returns
     -------
@@ -249,7 +289,10 @@ def report(setting, found, results, unclaimed=(), roster=(), due=None):
         names = ", ".join(unclaimed[:20]) + (f" and {len(unclaimed) - 20} more" if len(unclaimed) > 20 else "")
         complaints = [*complaints, f"Files that name no student, and were not used: {names}"]
     given = {student: result.get("answers", {}) for student, result in results.items()}
-    reports.write(setting.out, setting.autograder, grades, given, complaints)
+    ran = {student: result["notebook"] for student, result in results.items() if "notebook" in result}
+    write_uploads = functools.partial(uploads.write, setting.out, setting.autograder, found, grades, target)
+    names = class_list.collect_names(found, roster)
+    reports.write(setting.out, setting.autograder, grades, given, complaints, ran, names, write_uploads)
     for complaint in complaints:
         print(complaint, file=sys.stderr)
     return grades
@@ -275,6 +318,7 @@ def summary(setting_out, grades):
     waiting = sum(bool(one.pending) for one in grades if one.is_submission)
     if waiting:
         lines.append(f"{waiting} wait for marks by hand: fill in {Path(setting_out) / 'manual.csv'} and grade again.")
+    lines += uploads.read_notes(setting_out)
     return "\n".join("".join(c if c.isprintable() else "?" for c in line) for line in lines)
 
 
@@ -294,7 +338,9 @@ def main(arguments=None, prog=None):
     parser.add_argument("--submissions", required=True, type=Path)
     parser.add_argument("--out", required=True, type=Path)
     parser.add_argument("--assignment", help="by default the one that the notebooks name")
-    parser.add_argument("--roster", type=Path, help="CSV with student_id, and file or name if wanted")
+    parser.add_argument("--roster", type=Path, help="a platform's gradebook or class list, or a CSV with student_id")
+    parser.add_argument("--column", help="the gradebook's column for the marks (default: by the assignment's title)")
+    parser.add_argument("--out-of", type=float, help="that column's maximum, if the gradebook does not give it")
     parser.add_argument("--due", type=_parse_deadline, help='list later work as late, e.g. "2026-10-05 23:59"')
     parser.add_argument(
         "--time", type=float, default=120.0, help="seconds of processor time for a submission (default: 120)"
@@ -305,6 +351,8 @@ def main(arguments=None, prog=None):
     given = parser.parse_args(arguments)
     if given.time <= 0 or given.memory <= 0 or given.jobs is not None and given.jobs < 1:
         parser.error("--time, --memory and --jobs should be positive")
+    if given.out_of is not None and not 0 < given.out_of < math.inf:
+        parser.error("--out-of should be positive")
     without = sandbox.why_no_bubblewrap()
     if without:
         print(
@@ -314,9 +362,8 @@ def main(arguments=None, prog=None):
         )
     limits = sandbox.Limits(given.time, max(given.time / 4, min(given.time, 5.0)), int(given.memory * 2**30))
     try:
-        grades = grade(
-            given.submissions, given.out, given.root, given.assignment, given.roster, limits, given.jobs, due=given.due
-        )
+        options = {"jobs": given.jobs, "due": given.due, "column": given.column, "out_of": given.out_of}
+        grades = grade(given.submissions, given.out, given.root, given.assignment, given.roster, limits, **options)
     except ValueError as error:
         sys.exit(str(error))
     print(summary(given.out, grades))

@@ -7,11 +7,17 @@ from typing import Any, NamedTuple
 
 
 class Student(NamedTuple):
-    """A line of the roster: the id, and two more ways to identify a student's file, which may be empty."""
+    """A line of the roster: the id, and more ways to identify a student's file, which may be empty."""
 
     id: str
     file: str = ""
     name: str = ""
+    aliases: tuple[str, ...] = ()
+    """Student numbers, logins and addresses."""
+    platform: str = ""
+    """The platform that exported the roster."""
+    account: str = ""
+    """What that platform calls the student in the names of files."""
 
 
 def folded(text: str) -> str:
@@ -63,7 +69,7 @@ def certain(roster: Iterable[Student], ids: Iterable[str], files: Iterable[str])
     """
     known = Roster.of(roster)
     by_file = _all(known.files, (folded(name) for name in files if name))
-    return _only(by_file) or _only(_all(known.logins, map(folded, ids)))
+    return _only(by_file) or _only(set().union(*map(known.find_owners, ids)))
 
 
 def stem(name: str) -> str:
@@ -114,6 +120,10 @@ class Roster(tuple[Student, ...]):
     whole: dict[tuple[str, ...], set[str]]
     in_one: dict[str, set[str]]
     longest: dict[str, list[tuple[str, frozenset[str]]]]
+    by_id: dict[str, Student]
+    accounts: dict[str, str]
+    derived: dict[str, set[str]]
+    platform: str
 
     @classmethod
     def of(cls, students: Iterable[Student]) -> "Roster":
@@ -129,8 +139,14 @@ class Roster(tuple[Student, ...]):
             return students
         made = cls(students)
         made.logins, made.files, made.whole, made.in_one, made.longest = {}, {}, {}, {}, {}
+        made.by_id, made.derived = {student.id: student for student in made}, {}
+        made.accounts = {student.account: student.id for student in made if student.account}
+        made.platform = made[0].platform if made else ""
         for student in made:
-            made.logins.setdefault(folded(student.id), set()).add(student.id)
+            for login in (student.id, *student.aliases):
+                made.logins.setdefault(folded(login), set()).add(student.id)
+            for login in filter(None, (student.account, *(one.partition("@")[0] for one in student.aliases))):
+                made.derived.setdefault(folded(login), set()).add(student.id)
             if student.file:
                 made.files.setdefault(folded(student.file), set()).add(student.id)
             if name := words(student.name):
@@ -142,7 +158,29 @@ class Roster(tuple[Student, ...]):
 
     def has(self, student: str) -> bool:
         """Whether there is a student with exactly this id."""
-        return student in self.logins.get(folded(student), ())
+        return student in self.by_id
+
+    def find_owners(self, login: str) -> set[str]:
+        """The students to whom a number, a login or an address belongs. An exact id outranks one that is inferred.
+
+        Examples
+        --------
+        >>> roster = Roster.of([Student("42", aliases=("ada@example.org",))])
+        >>> roster.find_owners("Ada"), roster.find_owners("0042"), roster.find_owners("ada@example.com")
+        ({'42'}, {'42'}, set())
+        """
+        login = folded(login)
+        found = self.logins.get(login) or self.derived.get(login)
+        if not found and login.isdigit():  # a spreadsheet drops leading zeros
+            found = self.logins.get(login.lstrip("0"))
+        if not found and self.platform:  # an address, where the platform lists only the login
+            users = self.logins.get(login.partition("@")[0], ())
+            found = {one for one in users if not any("@" in alias for alias in self.by_id[one].aliases)}
+        return set(found or ())
+
+    def find_namesakes(self, name: str) -> set[str]:
+        """The students who have exactly this name, with its words in any order."""
+        return set(self.whole.get(tuple(sorted(words(name))), ()))
 
 
 def _all(known: dict[Any, set[str]], asked: Iterable[Any]) -> set[str]:

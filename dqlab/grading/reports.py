@@ -34,13 +34,15 @@ def page_name(student):
     return f"{safe}.html" if safe == student and safe.lower() == safe else f"{safe}-{digest}.html"
 
 
-def table(autograder, grades):
+def table(autograder, grades, names=None):
     """The grades as CSV: one row per student, the same bytes for the same grades.
 
     Parameters
     ----------
     autograder : dqlab.grading.autograder.Autograder
     grades : list of Grade
+    names : dict, optional
+        By student. They go into a last column, so that the other columns keep their positions.
 
     Returns
     -------
@@ -48,19 +50,19 @@ def table(autograder, grades):
     """
     lines = io.StringIO()
     writer = csv.writer(lines, lineterminator="\n")
-    names = [question.name for question in autograder.questions]
-    writer.writerow(
-        ["student", "total", "of", "by_tests", "by_hand", "to_be_marked", *names, "reason", "flags", "source"]
-    )
+    questions = [question.name for question in autograder.questions]
+    header = ["student", "total", "of", "by_tests", "by_hand", "to_be_marked", *questions, "reason", "flags", "source"]
+    writer.writerow(header if names is None else [*header, "name"])
     for grade in grades:
         points = ["" if mark.points is None else f"{mark.points:g}" for mark in grade.marks]
         words = [plain(text) for text in (grade.reason, "; ".join(grade.flags), grade.source)]
+        words += [] if names is None else [plain(names.get(grade.student, ""))]
         numbers = [f"{n:g}" for n in (grade.total, autograder.points, grade.auto, grade.by_hand)]
         writer.writerow([plain(grade.student), *numbers, " ".join(grade.pending), *points, *words])
     return lines.getvalue()
 
 
-def write(folder, autograder, grades, answers, complaints=()):
+def write(folder, autograder, grades, answers, complaints=(), notebooks=None, names=None, write_uploads=None):
     """Write all reports.
 
     Parameters
@@ -72,11 +74,17 @@ def write(folder, autograder, grades, answers, complaints=()):
         For each student what they wrote for the questions that are marked by hand.
     complaints : iterable of str
         Problems with the table of marks given by hand.
+    notebooks : dict, optional
+        For each student the executed notebook, as ``executed.build_notebook`` gives it.
+    names : dict, optional
+        Each student's name.
+    write_uploads : callable, optional
+        Called with a function that reads a student's page; returns notes for the overview.
     """
     folder = Path(folder)
     pages = folder / "feedback"
     pages.mkdir(parents=True, exist_ok=True)
-    write_atomically(folder / "grades.csv", table(autograder, grades).encode())
+    write_atomically(folder / "grades.csv", table(autograder, grades, names).encode())
     content = {
         "assignment": autograder.name,
         "title": autograder.title,
@@ -93,17 +101,19 @@ def write(folder, autograder, grades, answers, complaints=()):
         if old.name not in written:
             old.unlink()
     links = {grade.student: f"feedback/{page_name(grade.student)}" for grade in grades}
-    to_mark = _write_marking(folder / "marking", autograder, grades, answers, links)
-    page = feedback.instructor_page(autograder, grades, links, complaints, to_mark)
+    to_mark = _write_marking(folder / "marking", autograder, grades, answers, links, notebooks or {})
+    notes = write_uploads(lambda student: (folder / links[student]).read_bytes()) if write_uploads else []
+    page = feedback.instructor_page(autograder, grades, links, [*complaints, *notes], to_mark)
     write_atomically(folder / "index.html", page.encode())
 
 
-def _write_marking(folder, autograder, grades, answers, links):
+def _write_marking(folder, autograder, grades, answers, links, notebooks):
     """Write the pages for marking by hand; returns the address of each question's page, relative to the index."""
     folder.mkdir(exist_ok=True)
     submitted = [grade for grade in grades if grade.is_submission]
     seen = {student: f"../{link}" for student, link in links.items()}
-    for name, page in marking.pages(autograder, submitted, answers, seen).items():
+    marking.write_notebooks(folder / "notebooks", autograder, notebooks, seen)
+    for name, page in marking.pages(autograder, submitted, answers, seen, notebooks).items():
         write_atomically(folder / name, page.encode())
     by_hand = [question.name for question in autograder.questions if question.manual]
     return {name: f"marking/{marking.file_name(name)}" for name in by_hand}

@@ -38,8 +38,14 @@ def read(path: Path | str) -> list[tuple[str, str, str]]:
     [('007', '', 'James Bond')]
     """
     path = Path(path)
-    table = tables.read(path, ["student_id"], ["file", "name"])
-    wrong = [f"line {row.line}: {why}" for row in table.rows if (why := row.wrong or _wrong(row.cells[0]))]
+    try:
+        table = tables.read(path, ["student_id"], ["file", "name"])
+    except ValueError as error:
+        if "in its header" not in str(error):
+            raise
+        platforms = "Canvas, Moodle, Brightspace, Blackboard or Gradescope"
+        raise ValueError(f"{error}. An export of {platforms} serves too, if its headers are in English") from None
+    wrong = [f"line {row.line}: {why}" for row in table.rows if (why := row.wrong or check_id(row.cells[0]))]
     if wrong:
         more = f" (and {len(wrong) - 5} more lines)" if len(wrong) > 5 else ""
         raise ValueError(f"roster: {path.name}, {'; '.join(wrong[:5])}{more}")
@@ -57,7 +63,12 @@ def read(path: Path | str) -> list[tuple[str, str, str]]:
     return students
 
 
-def _wrong(student: str) -> str:
+def check_id(student: str) -> str:
+    """What is wrong with an id, or "".
+
+    >>> check_id("007"), check_id("1.2E+05")[:26]
+    ('', 'the id 1.2E+05 is a number')
+    """
     if _SHORTENED.fullmatch(student):
         return f"the id {student} is a number that a spreadsheet has shortened; make the column text and enter the ids again"
     return ""

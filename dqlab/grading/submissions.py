@@ -5,6 +5,8 @@ from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from . import exports, files, groups, handed_in, notebooks, people, pictures, roster
+from .gradebook import accounts, sheets
+from .gradebook.accounts import Match
 from .people import Student
 
 DOCUMENTS = (".pdf", ".heic", ".heif", ".doc", ".docx", ".odt", ".pages", ".rtf", ".tex")
@@ -24,6 +26,7 @@ class _Submission(NamedTuple):
     terms: tuple = ()
     group: tuple = ()
     split: bool = False
+    match: Match = Match.DECLARED
 
 
 class Submission(_Submission):
@@ -32,6 +35,7 @@ class Submission(_Submission):
     ``numbers`` is the id from which the student's data are drawn, and ``beside`` are the other files that were handed in, as ``files.File``.
     ``origins`` is what the platform says of these files, by path; ``terms`` are those that the notebook names;
     ``group`` has the ids of the other submitters; ``split`` is true if it came together with other students' notebooks.
+    ``match`` says how well a platform's class list confirms the student.
     """
 
     __slots__ = ()
@@ -58,7 +62,8 @@ def read_roster(path):
     Parameters
     ----------
     path : path-like
-        A table with a column ``student_id`` and, if wanted, ``file`` (as handed in) and ``name``, saved by any spreadsheet.
+        A table with a column ``student_id`` and, if wanted, ``file`` (as handed in) and ``name``, saved by any spreadsheet;
+        or a learning platform's gradebook or class list.
 
     Returns
     -------
@@ -69,7 +74,8 @@ def read_roster(path):
     ValueError
         If the column is missing, an id comes twice, or a line cannot be read.
     """
-    return [Student(*student) for student in roster.read(path)]
+    sheet = sheets.read(path)
+    return list(sheet.students.values()) if sheet else [Student(*student) for student in roster.read(path)]
 
 
 def find(folder, roster=(), assignment=None):
@@ -117,14 +123,17 @@ def sort(folder, roster=(), assignment=None):
     if not folder.is_dir():
         raise ValueError(f"submissions: there is no folder {folder}")
     listed = files.listed(folder)
-    origins = exports.origins(listed, lambda login: roster.has(login.casefold()))
+    origins = exports.origins(listed, lambda login: bool(roster.find_owners(login)))
+    accounts.check_worksheet(roster, origins.values())
     works = [_work(file, origins.get(file.path)) for file in listed if not _of_platform(file, origins)]
+    typed = {work.file.path: work.ids for work in works}
+    works = [accounts.resolve_ids(roster, work) for work in works]
 
     def known(name):
         return bool(people.certain(roster, (people.stem(name),), (name,)) or people.guessed(roster, name))
 
     persons, loose = handed_in.by_person(works, known, roster.has)
-    found = _one_each([_submission(person, roster, assignment) for person in persons], assignment)
+    found = _one_each([_submission(person, roster, assignment, typed) for person in persons], assignment, roster)
     return _with_loose(found, loose, roster)
 
 
@@ -149,7 +158,7 @@ def _work(file, origin):
     return handed_in.Work(file, origin, True, ids, assignments, reason, terms)
 
 
-def _submission(person, roster, assignment):
+def _submission(person, roster, assignment, typed):
     """The notebook that counts among a person's work, and the student it belongs to."""
     work, _ = handed_in.newest(person.works, assignment)
     beside = tuple(one.file for one in person.works if one is not work and one.file.name)
@@ -158,6 +167,10 @@ def _submission(person, roster, assignment):
         work = handed_in.Work(files.File(person.place, files.nothing), person.works[0].origin, reason=reason)
     person, partners = groups.choose_submitter(person, work, roster)
     student, numbers, flags = _identify(person, work, roster)
+    student, match, doubts = accounts.confirm(roster, person, work, student, _find_certain(person, work, roster))
+    flags += doubts
+    # The student saw the data of the id as typed, whichever of their ids that is.
+    numbers = next((one for one in typed.get(work.file.path, ()) if numbers in roster.find_owners(one)), numbers)
     flags += _check_ids(person, work)
     flags += handed_in.check_order(work, person.works, assignment) if work.wanted else []
     data = None if work.reason else work.file
@@ -167,7 +180,7 @@ def _submission(person, roster, assignment):
     found = Submission(student, work.file.path, data, work.reason, tuple(flags), assignments, numbers, beside)
     origins = {one.file.path: one.origin for one in person.works if one.origin}
     group = tuple(partner for partner in partners if partner != student)
-    return found._replace(origins=origins, terms=work.terms, group=group, split=bool(person.split_from))
+    return found._replace(origins=origins, terms=work.terms, group=group, split=bool(person.split_from), match=match)
 
 
 def _check_ids(person: handed_in.Person, work: handed_in.Work) -> list[str]:
@@ -186,6 +199,16 @@ def _why_none(listed):
     return f"no notebook (.ipynb) in it{': ' * bool(names)}{', '.join(names[:3])}{' and more' * (len(names) > 3)}"
 
 
+def _find_certain(person, work, roster):
+    """The student whom the roster's column ``file``, the platform or the file's name gives exactly, or None."""
+    path = PurePosixPath(work.file.path)
+    by_file = people.certain(roster, (), (str(path), path.name, path.parts[0], *path.parts[:-1]))
+    if by_file or accounts.is_stranger(roster, work.origin):
+        return by_file
+    ids = person.ids if work.origin else (person.name, people.stem(path.name))
+    return accounts.find_owner(roster, work.origin) or people.certain(roster, ids, ())
+
+
 def _identify(person, work, roster):
     """The student's id, the id from which their data are drawn, and remarks for the instructor."""
     flags, own = [], [one for one in work.ids if one != "reference"]
@@ -195,8 +218,7 @@ def _identify(person, work, roster):
         flags.append("the notebook uses the reference solution's id")
     named = next((one for one in own if roster.has(one)), own[0] if own else "")
     path = PurePosixPath(work.file.path)
-    ids = person.ids if work.origin else (person.name, people.stem(path.name))
-    certain = people.certain(roster, ids, (str(path), path.name, path.parts[0], *path.parts[:-1]))
+    certain = _find_certain(person, work, roster)
     guess = people.guessed(roster, person.name) or (None if work.origin else people.guessed(roster, path.name))
     label = (next(iter(person.ids), "") or person.name).casefold() or "unnamed"
     if person.split_from and roster.has(named):  # the path names the same person for all of these notebooks
@@ -217,7 +239,7 @@ def _identify(person, work, roster):
     return named or label, named or label, flags
 
 
-def _one_each(found, assignment):
+def _one_each(found, assignment, roster):
     """One submission per student. Two people with the same id are numbered and flagged, unless one has no notebook or another assignment's."""
     groups = {}
     for one in sorted(found, key=_precedence):
@@ -236,13 +258,15 @@ def _one_each(found, assignment):
             if len(group) > 1:
                 said = f"{len(group)} submissions have the id {student}; this one is {one.source}"
                 one = one._replace(student=student + f"#{number}" * (number > 1), flags=(*one.flags, said))
+                if roster.platform and sum(other.match >= one.match for other in group) > 1:
+                    one = one._replace(match=Match.DOUBTFUL)
             kept.append(one)
     return kept
 
 
-def _precedence(one: Submission) -> tuple[str, bool, bool, str]:
+def _precedence(one: Submission) -> tuple[str, int, bool, bool, str]:
     """Among submissions with the same id, the first keeps it without a number."""
-    return one.student, one.split, one.student not in people.words(one.source), one.source
+    return one.student, -one.match, one.split, one.student not in people.words(one.source), one.source
 
 
 def _is_other_account(a: Submission, b: Submission) -> bool:

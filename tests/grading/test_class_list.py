@@ -84,7 +84,7 @@ def test_the_command_accounts_for_the_whole_class_and_respects_the_umask(tmp_pat
     rows = read_rows(out)
     totals = {who: row["total"] for who, row in rows.items()}
     assert totals == {"12": "7", "13": "7", "'=emmy": "0", "jane_smith": "0", "john_smith": "3"}
-    assert list(rows["12"]) == "student total of by_tests by_hand to_be_marked q1 q2 reason flags source".split()
+    assert list(rows["12"]) == "student total of by_tests by_hand to_be_marked q1 q2 reason flags source name".split()
     lists = {"missing": ["=emmy"], "late": ["john_smith"], "group": ["12", "13"], "term": ["john_smith"]}
     assert read_lists(out) == lists and "<b>" not in (out / "index.html").read_text("utf8")
     assert "3 submissions graded" in done.stdout and "=emmy: nothing was handed in" in done.stdout

@@ -1,0 +1,225 @@
+"""Write the files for upload into a folder of grades, and say what is in them and who was left out."""
+
+import json
+from collections import Counter, defaultdict
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ... import tables
+from ...lab.store import write_atomically
+from ...tables import cells
+from .. import people, submissions
+from ..autograder import Autograder
+from ..marks import Grade
+from ..people import Roster, Student
+from ..submissions import Submission
+from . import columns, filling, layouts, packing, sheets
+from .accounts import Match
+from .sheets import Sheet
+
+GRADEBOOK, SPARE, RECORD = "gradebook.csv", "gradebook-new.csv", "uploads.json"
+_REPORTS = ("grades.csv", "grades.json", "manual.csv", "index.html", RECORD)
+
+
+class Target(NamedTuple):
+    """Where the marks go; ``maximum`` is None if neither the table nor the instructor gives one."""
+
+    sheet: Sheet
+    column: columns.Column
+    maximum: float | None
+
+
+def read_class(roster: Path, out: Path) -> tuple[list[Student], Sheet | None]:
+    """The students of a roster, and the whole table if a platform exported it.
+
+    Raises
+    ------
+    ValueError
+        If the roster cannot be read, or one of the reports in the folder `out` would replace it.
+    """
+    for name in _REPORTS:
+        if _is_same(roster, out / name):
+            raise ValueError(f"roster: grading writes {out / name}; move the roster, or give it another name")
+    sheet = sheets.read(roster)
+    students = _keep_marked_ids(list(sheet.students.values()) if sheet else submissions.read_roster(roster), out)
+    return students, sheet._replace(students=dict(zip(sheet.students, students, strict=True))) if sheet else None
+
+
+def _is_same(a: Path, b: Path) -> bool:
+    return a.exists() and b.exists() and a.samefile(b)
+
+
+def _keep_marked_ids(students: Sequence[Student], out: Path) -> list[Student]:
+    """Keep the ids under which ``manual.csv`` lists students, so that a change of roster loses no marks."""
+    path, roster = out / "manual.csv", Roster.of(students)
+    if not path.is_file() or not path.read_bytes().strip():
+        return list(students)
+    used = defaultdict(set)
+    stripped = {one.id.lstrip("0") for one in students if one.id.startswith("0")}  # as a spreadsheet saves them
+    for name in {row.cells[0].casefold() for row in tables.read(path, ["student"]).rows} - stripped:
+        if len(owners := roster.find_owners(name)) == 1:
+            used[owners.pop()].add(name)
+    return [
+        one._replace(id=used[one.id].pop(), aliases=(one.id, *one.aliases)) if len(used[one.id]) == 1 else one
+        for one in students
+    ]
+
+
+def choose_target(sheet: Sheet, grader: Autograder, out: Path, column: str | None, out_of: float | None) -> Target:
+    """The column and its maximum, from the options, from the last run in this folder, or from the table."""
+    last = _read_record(out)
+    if (last.get("assignment"), last.get("platform")) != (grader.name, sheet.layout.platform):
+        last = {}
+    if last and not column and sheet.layout is not layouts.WORKSHEET:
+        column = last["column"] if last["column"] in sheet.header or last["is_custom"] else None
+    chosen = columns.choose(sheet, grader.name, grader.title, column)
+    stated = columns.parse_maximum(chosen)
+    if stated and out_of and stated != out_of:
+        raise ValueError(f"out-of: {chosen.title!r} has {stated:g} points in {sheet.path.name}, got {out_of:g}")
+    return Target(sheet, chosen, stated or out_of or (last["out_of"] if last.get("title") == chosen.title else None))
+
+
+def _read_record(out: Path) -> dict[str, Any]:
+    try:
+        record = json.loads((out / RECORD).read_text(encoding="utf8"))
+    except (OSError, ValueError):
+        return {}
+    return record if isinstance(record, dict) else {}
+
+
+def read_notes(out: Path | str) -> list[str]:
+    """What the last run said about the files for upload.
+
+    >>> read_notes("no such folder")
+    []
+    """
+    return list(_read_record(Path(out)).get("notes", ()))
+
+
+def write(
+    out: Path,
+    grader: Autograder,
+    found: Sequence[Submission],
+    grades: Sequence[Grade],
+    target: Target | None,
+    read_page: Callable[[str], bytes],
+) -> list[str]:
+    """Write the filled gradebook and the packed feedback; returns notes on them for the instructor."""
+    by_student, record = {one.student: one for one in found}, _read_record(out)
+    notes = []
+    if target:
+        sheet, column = target.sheet, target.column
+        notes = _write_gradebook(out, grader.points, by_student, grades, target)
+        header = column.title if column.position is None else sheet.header[column.position]
+        record = {"assignment": grader.name, "platform": sheet.layout.platform, "column": header, "title": column.title}
+        record |= {"is_custom": column.position is None and header != grader.title, "out_of": target.maximum}
+    elif "column" in record and (out / GRADEBOOK).exists():
+        notes = [f"{GRADEBOOK} is from an earlier run: give the platform's table as the roster to update it."]
+    for platform in packing.DESTINATIONS:
+        notes += _write_feedback(out / f"feedback-{platform}.zip", platform, by_student, grades, read_page)
+    if notes or record:
+        write_atomically(out / RECORD, (json.dumps(record | {"notes": notes}, indent=1) + "\n").encode())
+    return notes
+
+
+def _list(students: Sequence[str]) -> str:
+    return ", ".join(students[:20]) + (f" and {len(students) - 20} more" if len(students) > 20 else "")
+
+
+def _is_doubtful(grade: Grade, found: dict[str, Submission], roster: Roster) -> bool:
+    one = found.get(grade.partner_of or grade.student)
+    if one and grade.partner_of and (origin := one.origin_of(one.source)):
+        if grade.student not in {people.certain(roster, member.ids, ()) for member in origin.members}:
+            return True
+    return one is not None and one.match is Match.DOUBTFUL
+
+
+def _explain_omission(grade: Grade, cell: str, is_doubtful: bool) -> str:
+    """Why a student's cell stays as it is, or "" if their total is final."""
+    if cell.casefold() in ("ex", "excused", "exempt"):
+        return "excused"
+    if grade.is_missing:  # even with marks in manual.csv, which may be for another's notebook with this id
+        return "nothing handed in"
+    if is_doubtful:
+        return "not certain whose work it is (remove a wrong file, or name the right one in a roster column 'file')"
+    if grade.pending:
+        return "waiting for marks by hand"
+    # A zero that no test and no marker gave is the instructor's decision.
+    judged = [mark for mark in grade.marks if not (mark.manual and grade.reason.startswith("no marks by tests"))]
+    if grade.reason and not any(mark.points or mark.comment for mark in judged):
+        return "not graded (give points and a comment in manual.csv)"
+    return ""
+
+
+def _write_gradebook(
+    out: Path, possible: float, found: dict[str, Submission], grades: Sequence[Grade], target: Target
+) -> list[str]:
+    sheet, column, maximum = target.sheet, target.column, target.maximum or possible
+    roster, by_student = Roster.of(sheet.students.values()), {grade.student: grade for grade in grades}
+    marks: dict[int, str] = {}
+    remarks = defaultdict(list)
+    for row, student in sheet.students.items():
+        grade, cell = by_student[student.id], "" if column.position is None else sheet.rows[row][column.position]
+        if why := _explain_omission(grade, cell, _is_doubtful(grade, found, roster)):
+            remarks[f"Left unchanged, {why}"].append(student.id)
+            continue
+        marks[row] = filling.format_points(grade.total * maximum / (possible or 1))
+        if cell not in ("", "-") and cells.number(cell.replace(",", ".")) != float(marks[row]):
+            remarks["Replaced marks"].append(f"{student.id} ({cell} by {marks[row]})")
+    remarks["Left out, not on the roster"] = [grade.student for grade in grades if not roster.has(grade.student)]
+    lost = "Ids that lost leading zeros in a spreadsheet, which the import may refuse (use the export as downloaded)"
+    remarks[lost] = [one.student for one in found.values() if _has_lost_zeros(one, roster)]
+    name = SPARE if _is_same(sheet.path, out / GRADEBOOK) else GRADEBOOK
+    write_atomically(out / name, filling.fill(sheet, column, maximum, marks))
+    notes = [f"{name}: {len(marks)} of {len(roster)} marks {_describe(target, possible)} {sheet.layout.destination}"]
+    if name == SPARE:
+        notes.append(f"{GRADEBOOK} is the roster, and was not changed.")
+    others = [one for one in columns.list_columns(sheet) if one.takes_points and one.position != column.position]
+    if others and sheet.layout in (layouts.CANVAS, layouts.BRIGHTSPACE, layouts.BLACKBOARD):
+        notes.append(f"{name}: its other columns are as exported. If they have changed since, export and grade again.")
+    return notes + [f"{name}: {what}: {_list(students)}" for what, students in remarks.items() if students]
+
+
+def _has_lost_zeros(one: Submission, roster: Roster) -> bool:
+    origin = one.origin_of(one.source)
+    aliases = roster.by_id[one.student].aliases if roster.has(one.student) else ()
+    ids = (one.numbers, *(origin.ids if origin else ()))
+    return any(name.startswith("0") and name.lstrip("0") in aliases for name in ids)
+
+
+def _describe(target: Target, possible: float) -> str:
+    where = f"in the {'new ' * (target.column.position is None)}column {target.column.title!r}"
+    if target.maximum is None:
+        return f"{where}, out of {possible:g} (if the platform has another maximum, give OUT_OF= or --out-of)."
+    scaled = f"scaled from {possible:g} to" if target.maximum != possible else "out of"
+    return f"{where}, {scaled} {target.maximum:g} points."
+
+
+def _write_feedback(
+    path: Path, platform: str, found: dict[str, Submission], grades: Sequence[Grade], read_page: Callable[[str], bytes]
+) -> list[str]:
+    """Pack each finished page for the account that uploaded the work, whichever id the notebook names."""
+    origins = {
+        student: origin
+        for student, one in found.items()
+        if (origin := one.origin_of(one.source)) and origin.key[0] == platform
+    }
+    sure = {student for student in origins if found[student].match is not Match.DOUBTFUL}
+    uses = Counter(origins[student].key for student in sure)
+    entries, omitted = [], []
+    for grade in grades:
+        if origin := origins.get(grade.student):
+            is_ready = grade.student in sure and uses[origin.key] == 1 and not grade.pending
+            entry = packing.build_entry(origin, grade.source, read_page(grade.student)) if is_ready else None
+            entries += [entry] if entry else []
+            omitted += [] if entry else [grade.student]
+    notes = []
+    if entries:
+        write_atomically(path, packing.pack(entries))
+        notes.append(f"{path.name}: feedback on {len(entries)} submissions. {packing.DESTINATIONS[platform]}")
+    else:
+        path.unlink(missing_ok=True)
+    if omitted:
+        notes.append(f"{path.name}: Not packed (marks by hand, the owner or a notebook is missing): {_list(omitted)}")
+    return notes

@@ -1,0 +1,336 @@
+"""A platform's class list goes in; the same table with marks, and the packed feedback, come out."""
+
+import csv
+import io
+import json
+import os
+import shutil
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+import nbformat
+import pytest
+
+from dqlab.grading import grade, submissions
+from tests.conftest import ROOT
+from tests.support import saved
+from tests.support.exports import notebook, written
+from tests.support.marks import TINY, result
+from tests.support.tiny import tiny
+
+CANVAS = """\
+Student,ID,SIS User ID,SIS Login ID,Section,Quiz (7),Assignment 9 (8),Current Score
+,,,,,Manual Posting,,
+    Points Possible,,,,,10.00,18.00,(read only)
+"Lovelace, Ada",1201,0071,ada,A,8.50,,85
+"Müller, Jörg",1202,0072,jm,A,9,,90
+"Noether, Emmy",1203,0073,emmy,A,7,,70
+"Student, Test",1299,,9e77ab,A,,,
+"""
+WORKSHEET = """\
+Identifier,Full name,ID number,Email address,Status,Grade,Maximum Grade,Last modified (grade),Feedback comments
+Participant 7701,Ada Lovelace,0071,ada@example.org,Submitted,,18.00,-,- see me
+Participant 7702,Jörg Müller,0072,jm@example.org,Submitted,,18.00,-,
+Participant 7703,Emmy Noether,0073,emmy@example.org,No submission,,18.00,-,
+"""
+MOODLE = """\
+First name,Last name,ID number,Email address,Quiz: Tiny (Real),Assignment: Tiny (Real),Assignment: Tiny (Percentage)
+Ada,Lovelace,0071,ada@example.org,8.50,-,-
+Jörg,Müller,0072,jm@example.org,9,-,-
+Emmy,Noether,0073,emmy@example.org,7,-,-
+"""
+PARTICIPANTS = """\
+First name,Last name,Email address,Groups
+Ada,Lovelace,ada@example.org,
+Jörg,Müller,jm@example.org,
+Emmy,Noether,emmy@example.org,
+"""
+BRIGHTSPACE = """\
+OrgDefinedId,Username,Last Name,First Name,Tiny Points Grade <Numeric MaxPoints:18 Weight:5>,End-of-Line Indicator
+#0071,#ada,Lovelace,Ada,,#
+#0072,#jm,Müller,Jörg,,#
+#0073,#emmy,Noether,Emmy,,#
+"""
+BLACKBOARD = """\
+Last Name,First Name,Username,Student ID,Total [Total Pts: up to 18 Score] |5,Tiny [Total Pts: 18 Score] |6
+Lovelace,Ada,ada,0071,,Needs Grading
+Müller,Jörg,jm,0072,,Needs Grading
+Noether,Emmy,emmy,0073,,
+Doe,Jo,doe_previewuser,,,
+"""
+GRADESCOPE = """\
+First Name,Last Name,SID,Email,Total Score,Max Points,Status
+Ada,Lovelace,0071,ada@example.org,,18.0,Ungraded
+Jörg,Müller,0072,jm@example.org,,18.0,Ungraded
+Emmy,Noether,0073,emmy@example.org,,18.0,Missing
+"""
+ON_CANVAS = ("lovelaceada_1201_88001_w.ipynb", "müllerjörg_LATE_1202_88002_w.ipynb")
+ON_MOODLE = (
+    "Ada Lovelace_7701_assignsubmission_file_/w.ipynb",
+    "Jörg Müller_7702_assignsubmission_file_/w.ipynb",
+)
+ON_BRIGHTSPACE = (
+    "31-4711 - Ada Lovelace - Sep 24, 2026 926 PM/w.ipynb",
+    "32-4711 - Jörg Müller - Sep 24, 2026 927 PM - w.ipynb",
+)
+ON_BLACKBOARD = tuple(f"Tiny_{who}_attempt_2026-09-24-21-26-00_w.ipynb" for who in ("ada", "jm"))
+ON_GRADESCOPE = ("submission_1/w.ipynb", "submission_2/w.ipynb")
+METADATA = b"""\
+submission_1:
+  :submitters:
+  - :name: A. L.
+    :sid: '0071'
+submission_2:
+  :submitters:
+  - :name: J. M.
+    :email: jm@example.org
+"""
+GRADER = TINY._replace(title="Assignment 9. Tiny")
+
+
+def parse(text):
+    return [[cell.strip() for cell in row] for row in csv.reader(io.StringIO(text))]
+
+
+def read_column(path, index):
+    return [row[index] for row in parse(path.read_text("utf-8-sig"))]
+
+
+@pytest.fixture
+def run(tmp_path, monkeypatch):
+    """Grade without a kernel: each notebook gets 3 of 9 points by tests. Returns the summary."""
+    monkeypatch.setattr(grade.autograder, "load", lambda *_: GRADER._replace(zip=tmp_path / "tiny.zip"))
+    monkeypatch.setattr(grade, "warm", lambda _: None)
+    monkeypatch.setattr(grade, "_run_all", lambda _, wanted, *__: {one.student: result() for one in wanted})
+
+    def run(table, typed, marks=(("ada", 4), ("jm", 1)), **options):
+        made = {name: notebook(who, "tiny") if isinstance(who, str) else who for name, who in typed.items()}
+        roster = table if isinstance(table, Path) else tmp_path / "export.csv"
+        if roster is not table:
+            roster.write_bytes(table.encode() if isinstance(table, str) else table)
+        (tmp_path / "manual.csv").write_text("student,question,points\n" + "".join(f"{s},q2,{n}\n" for s, n in marks))
+        grades = grade.grade(written(tmp_path / "in", made), tmp_path, tmp_path, "tiny", roster, **options)
+        return grade.summary(tmp_path, grades)
+
+    return run
+
+
+BOTH = dict(zip(ON_CANVAS, ("ada", "jm")))
+
+
+@pytest.mark.parametrize(
+    "table, names, index",
+    [
+        (CANVAS, ON_CANVAS, 6),
+        (WORKSHEET, ON_MOODLE, 5),
+        (MOODLE, ON_MOODLE, 5),
+        (BRIGHTSPACE, ON_BRIGHTSPACE, 4),
+        (BLACKBOARD, ON_BLACKBOARD, 5),
+        (GRADESCOPE, ON_GRADESCOPE, 4),
+    ],
+    ids=["canvas", "worksheet", "moodle", "brightspace", "blackboard", "gradescope"],
+)
+@pytest.mark.parametrize(
+    "typed", [("", ""), ("ada@example.org", "0072"), ("jm", "ada")], ids=["none", "own", "swapped"]
+)
+def test_the_uploaders_cells_are_filled_and_nothing_else_changes(run, tmp_path, table, names, index, typed):
+    extra = {"submission_metadata.yml": METADATA} if table is GRADESCOPE else {}
+    summary = run(table, dict(zip(names, typed)) | extra, out_of=18 if table is MOODLE else None)
+    expected = parse(table)
+    first = 3 if table is CANVAS else 1
+    expected[first][index], expected[first + 1][index] = "14", "8"
+    assert parse((tmp_path / "gradebook.csv").read_text("utf-8-sig")) == expected
+    assert "gradebook.csv: 2 of 3 marks" in summary and "nothing handed in: 0073" in summary
+    assert ("the file belongs to" in summary) == (typed == ("jm", "ada"))
+    assert "gradebook.csv: 2 of 3 marks" in (tmp_path / "index.html").read_text("utf8")
+    assert "Noether" in read_column(tmp_path / "grades.csv", -1)[1]
+
+
+@pytest.mark.parametrize("way", saved.ways(parse(CANVAS)))
+def test_a_table_saved_by_a_spreadsheet_gives_the_same_import(run, tmp_path, way):
+    run(saved.ways(parse(CANVAS))[way], BOTH)
+    rows = parse((tmp_path / "gradebook.csv").read_text("utf8"))
+    assert rows[0][:5] == ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"]
+    assert ["Lovelace, Ada", "1201", "0071", "ada", "A", "8.50", "14", "85"] in rows
+
+
+def test_an_account_formatted_as_a_decimal_number_is_matched(run):
+    assert "2 of 3 marks" in run(CANVAS.replace("1201", "1201.00"), BOTH)
+
+
+def test_blackboards_xls_is_text(run, tmp_path):
+    text = "".join("\t".join(f'"{cell}"' for cell in row) + "\r\n" for row in parse(BLACKBOARD))
+    (tmp_path / "gc.xls").write_bytes(text.encode("utf-16"))
+    run(tmp_path / "gc.xls", dict.fromkeys(ON_BLACKBOARD, ""))
+    assert '"Müller","Jörg","jm","0072","","8"' in (tmp_path / "gradebook.csv").read_text("utf-8-sig")
+
+
+@pytest.mark.parametrize("typed", ["ada", "0071", "1201", "ada@example.org"])
+def test_the_data_are_those_of_the_id_as_typed(tmp_path, typed):
+    (tmp_path / "r.csv").write_text(CANVAS, "utf8")
+    folder = written(tmp_path / "in", {"w.ipynb": notebook(typed)})
+    (one,) = submissions.find(folder, submissions.read_roster(tmp_path / "r.csv"))
+    assert (one.student, one.numbers, one.flags) == ("0071", typed, ())
+
+
+@pytest.mark.parametrize(
+    "table, typed, words",
+    [
+        (CANVAS, {"studenttest_1299_88009_w.ipynb": "ada"}, "not on the roster: canvas-1299"),
+        (CANVAS, {"one.ipynb": "ada", "other.ipynb": "0071"}, "not certain whose"),
+        (CANVAS, {"jm.ipynb": "ada"}, "not certain whose"),
+        (CANVAS, {"Ada Lovelace.ipynb": ""}, "not certain whose"),
+        (CANVAS.replace(",jm,", ",0071,").replace("0072", "jm"), {"w.ipynb": "0071"}, "not on the roster: 0071"),
+        (CANVAS, {"lovelaceada_1201_88001_w.pdf": b"%PDF"}, "not graded"),
+        (BRIGHTSPACE, {"39-4711 - Zed Gone - Sep 24, 2026 926 PM/w.ipynb": "ada"}, "not certain whose"),
+        (BLACKBOARD, {"Tiny_zed_attempt_2026-09-24-21-26-00_w.ipynb": "ada"}, "not on the roster: blackboard-zed"),
+    ],
+    ids="test-student twice misnamed guessed shared-id no-notebook dropped unknown-login".split(),
+)
+def test_doubtful_marks_are_left_out_and_named(run, tmp_path, table, typed, words):
+    summary = run(table, typed, marks=[("ada", 4)] if typed != {ON_CANVAS[0][:-5] + "pdf": b"%PDF"} else [])
+    assert words in summary and "0 of 3 marks" in summary
+    assert parse((tmp_path / "gradebook.csv").read_text("utf-8-sig")) == parse(table)
+
+
+def test_namesakes_are_told_apart_by_their_notebooks(run, tmp_path):
+    table = BRIGHTSPACE.replace("Müller,Jörg", "Lovelace,Ada")
+    run(table, {ON_BRIGHTSPACE[0]: "jm", ON_BRIGHTSPACE[0].replace("31", "32"): "ada"})
+    assert read_column(tmp_path / "gradebook.csv", 4)[1:] == ["14", "8", ""]
+
+
+def test_a_column_of_files_settles_a_doubt_and_is_not_imported(run, tmp_path):
+    table = "First name,Last name,Email address,file\nAda,Lovelace,ada@example.org,jm.ipynb\nJ,M,jm@example.org,\n"
+    run(table, {"jm.ipynb": "jm"})
+    assert read_column(tmp_path / "gradebook.csv", 3) == ["Assignment 9. Tiny", "7", ""]
+
+
+def test_partial_totals_and_excused_students_are_left_out(run, tmp_path):
+    summary = run(CANVAS.replace("8.50,", "8.50,EX"), BOTH, marks=[("ada", 4)])
+    assert read_column(tmp_path / "gradebook.csv", 6)[3:5] == ["EX", ""]
+    assert "excused: ada" in summary and "waiting for marks by hand: 0072" in summary
+    assert zipfile.ZipFile(tmp_path / "feedback-canvas.zip").namelist() == [ON_CANVAS[0]]
+
+
+@pytest.mark.parametrize(
+    "table, names, index, expected",
+    [
+        (CANVAS, ON_CANVAS, -1, ["HW", "", "9", "7", "4", "", ""]),
+        (PARTICIPANTS, ON_MOODLE, -1, ["HW", "7", "4", ""]),
+        (BRIGHTSPACE, ON_BRIGHTSPACE, -2, ["HW Points Grade <Numeric MaxPoints:9>", "7", "4", ""]),
+        (BLACKBOARD, ON_BLACKBOARD, -1, ["HW", "7", "4", "", ""]),
+    ],
+    ids=["canvas", "participants", "brightspace", "blackboard"],
+)
+def test_a_new_column_is_added_once_and_the_roster_is_never_replaced(run, tmp_path, table, names, index, expected):
+    typed, path = dict.fromkeys(names, ""), tmp_path / "gradebook.csv"
+    run(table, typed, column="HW")
+    before = path.read_bytes()
+    assert read_column(path, index) == expected
+    assert "ada (7 by 5)" in run(path, typed, marks=[("ada", 2), ("jm", 1)])
+    assert path.read_bytes() == before
+    assert (tmp_path / "gradebook-new.csv").read_bytes().count(b"HW") == 1
+    assert read_column(tmp_path / "gradebook-new.csv", index) == [cell.replace("7", "5") for cell in expected]
+
+
+def test_marks_under_a_bare_number_are_replaced_only_on_request(run, tmp_path):
+    table = CANVAS.replace("8.50,", "8.50,11")
+    with pytest.raises(ValueError, match="may be another assignment's"):
+        run(table, BOTH)
+    assert "ada (11 by 14)" in run(table, BOTH, column="assignment 9")
+    assert "ada (11 by 14)" in run(table, BOTH)
+
+
+@pytest.mark.parametrize(
+    "table, options, words",
+    [
+        (CANVAS.replace("0071", "1.2E+05"), {}, "line 4: the id 1.2e.05 is a number that a spreadsheet has shortened"),
+        (CANVAS.replace("1202", "1201"), {}, "1201 comes more than once"),
+        (CANVAS.replace("Quiz", "Assignment 9"), {}, "give one of them"),
+        (CANVAS.replace("18.00", '"1,000"'), {}, "the maximum of 'Assignment 9' is '1,000'"),
+        (CANVAS, {"column": "Current Score"}, "takes no points"),
+        (CANVAS, {"column": "section"}, "a column for marks"),
+        (CANVAS, {"out_of": 20}, "has 18 points"),
+        (BLACKBOARD.replace("18 Score] |6", "18 Letter] |6"), {}, "takes no points"),
+        (WORKSHEET.replace("Maximum Grade", "Scale"), {}, "takes no points"),
+        (WORKSHEET.replace("770", "660"), {}, "this assignment's worksheet"),
+        ("Vorname,Nachname\nAda,Lovelace\n", {}, "headers are in English"),
+        ("student_id\nada\n", {"column": "Quiz"}, "need a platform's gradebook"),
+        (Path("absent.csv"), {}, "there is no file"),
+    ],
+    ids=range(13),
+)
+def test_what_is_unclear_is_refused_before_grading(run, tmp_path, table, options, words):
+    with pytest.raises(ValueError, match=words):
+        run(table, dict.fromkeys(ON_MOODLE, ""), **options)
+    assert not (tmp_path / "results").exists()
+
+
+def test_a_roster_where_a_report_goes_is_refused(run, tmp_path):
+    (tmp_path / "grades.csv").write_text(CANVAS, "utf8")
+    with pytest.raises(ValueError, match="move the roster"):
+        run(tmp_path / "grades.csv", BOTH)
+    assert (tmp_path / "grades.csv").read_text("utf8") == CANVAS
+
+
+def test_ids_that_lost_their_zeros_are_matched_and_named(run):
+    summary = run(BLACKBOARD.replace(",ada,", ",55,"), {ON_BLACKBOARD[0].replace("ada", "0055"): ""}, [("0071", 4)])
+    assert "1 of 3 marks" in summary and "lost leading zeros" in summary
+
+
+def test_names_stay_text(run, tmp_path):
+    run(WORKSHEET.replace("Emmy Noether", "=cmd|x!A1").replace("Submitted", "-2+3"), dict.fromkeys(ON_MOODLE, ""))
+    run(tmp_path / "gradebook.csv", dict.fromkeys(ON_MOODLE, ""))
+    for name, index in (("gradebook.csv", 1), ("gradebook-new.csv", 1), ("grades.csv", -1)):
+        assert "'=cmd|x!A1" in read_column(tmp_path / name, index)
+    assert read_column(tmp_path / "gradebook.csv", 4)[1] == "'-2+3"
+
+
+@pytest.mark.parametrize("platform, names", [("moodle", ON_MOODLE), ("brightspace", ON_BRIGHTSPACE)])
+def test_feedback_is_packed_under_the_uploaders_name(run, tmp_path, platform, names):
+    run("student_id\nada\njm\n", {f"export/{name}": who for name, who in zip(names, ("ada", "jm"))})
+    with zipfile.ZipFile(tmp_path / f"feedback-{platform}.zip") as archive:
+        assert {name: archive.read(name) for name in archive.namelist()} == {
+            name.replace("w.ipynb", "feedback.html"): (tmp_path / "feedback" / f"{who}.html").read_bytes()
+            for name, who in zip(names, ("ada", "jm"))
+        }
+    assert not (tmp_path / "gradebook.csv").exists()
+
+
+def test_canvas_gets_feedback_of_the_type_that_was_handed_in(run, tmp_path):
+    with zipfile.ZipFile(packed := io.BytesIO(), "w") as archive:
+        archive.writestr("w.ipynb", notebook("jm", "tiny"))
+    run(CANVAS, {ON_CANVAS[0]: "ada", "jm_1202_88002_w.zip": packed.getvalue()})
+    with zipfile.ZipFile(tmp_path / "feedback-canvas.zip") as archive:
+        returned = nbformat.reads(archive.read(ON_CANVAS[0]).decode(), 4)
+        inner = zipfile.ZipFile(archive.open("jm_1202_88002_w.zip")).read("feedback.html")
+    nbformat.validate(returned)
+    assert "It is right." in returned.cells[0].outputs[0].data["text/html"]
+    assert inner == (tmp_path / "feedback" / "jm.html").read_bytes()
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("make") or os.name != "posix", reason="needs make")
+def test_make_grade_goes_from_the_class_list_to_the_gradebook(tmp_path):
+    (tmp_path / "book" / "coursework" / "masters").mkdir(parents=True)
+    nbformat.write(tiny(), tmp_path / "book" / "coursework" / "masters" / "tiny.ipynb")
+    setup = 'from dqlab import coursework\nme = coursework.student("ada@example.org", term="2026")'
+    code = (setup, "def square(x):\n    return x * x if me.id == 'ada@example.org' else 0")
+    solved = {"nbformat": 4, "cells": [{"cell_type": "code", "source": source} for source in code]}
+    written(tmp_path / "in", {ON_CANVAS[0]: json.dumps(solved).encode()}, packed=True)
+    (tmp_path / "class list.csv").write_text(CANVAS, "utf-8-sig")
+    (tmp_path / "out").mkdir()
+    (tmp_path / "out" / "manual.csv").write_text("student,question,points,comment\nada@example.org,q2,2,Half\n")
+    options = ["SUBMISSIONS=in", "OUT=out", "ASSIGNMENT=tiny", "ROSTER=class list.csv"]
+    done = subprocess.run(
+        ["make", "-f", ROOT / "Makefile", "grade", "GRADE=", f"BIN={Path(sys.executable).parent}", *options],
+        cwd=tmp_path,
+        env={**os.environ, "PYTHONPATH": str(ROOT)},
+        capture_output=True,
+        text=True,
+    )
+    assert done.returncode == 0, done.stderr
+    assert read_column(tmp_path / "out" / "gradebook.csv", 6) == ["Assignment 9 (8)", "", "18.00", "12.86", "", "", ""]
+    assert "scaled from 7 to 18" in done.stdout and "feedback-canvas.zip: feedback on 1" in done.stdout
