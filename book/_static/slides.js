@@ -1,24 +1,93 @@
-// Slides: start reveal.js, and shrink what is taller than its slide.
+// Slides: start reveal.js, fit each slide to the screen, and keep the arrow keys working after a click on a control.
 (() => {
   "use strict";
-  const WIDTH = 1200, HEIGHT = 760;
+  const FONT = 30, SMALLEST_FONT = 16; // px on the 1280 by 720 stage
+  const STAGE = { width: 1280, height: 720, margin: 0.1, minScale: 0.1, maxScale: 4, touch: true };
+  // A scaled stage is unreadable on a phone. There a slide has the size of the screen, and scrolls.
+  const PHONE = { width: "100%", height: "100%", margin: 0, minScale: 1, maxScale: 1, touch: false };
+  const small = matchMedia("screen and (max-width: 700px), screen and (max-height: 450px)");
+  const isPrint = /print-pdf/.test(location.search), isPreview = /receiver/.test(location.search);
+  const isPhone = () => small.matches && !isPrint && !isPreview;
 
-  function fit(slide) {
-    const box = slide && slide.querySelector(":scope > .dq-slide");
-    if (!box) return;
-    let zoom = box.style.zoom = 1;
-    while (box.scrollHeight * zoom > HEIGHT + 2 && zoom > 0.55) box.style.zoom = zoom -= 0.05;
-    if (box.scrollHeight * zoom > HEIGHT + 2) box.tabIndex = 0; // it scrolls, by keyboard too
+  function chooseLayout() {
+    document.documentElement.classList.toggle("dq-phone", isPhone());
+    return isPhone() ? PHONE : STAGE;
   }
 
-  const start = () => Reveal.initialize({
-    width: WIDTH, height: HEIGHT, margin: 0.06, center: false, hash: true, slideNumber: "c/t", transition: "none",
-    controlsTutorial: false, scrollActivationWidth: 600, viewDistance: 2,
-  }).then(() => {
+  function overflows(box) {
+    const parts = [box, ...box.querySelectorAll(".dq-columns > div, div.math, mjx-container[display], pre, .dq-table")];
+    return box.scrollHeight > box.clientHeight + 1 || parts.some(part => part.scrollWidth > part.clientWidth + 2);
+  }
+
+  // On a phone a wide display shrinks a little, and scrolls if that is not enough.
+  function fitFormula(display) {
+    const formula = display.querySelector("mjx-math");
+    const ratio = formula ? (display.clientWidth - 4) / formula.offsetWidth : 1;
+    if (ratio < 1) display.style.fontSize = `${Math.max(ratio, 0.75)}em`;
+  }
+
+  function fit(slide) {
+    const box = slide.querySelector(".dq-slide");
+    for (const part of [box, ...box.querySelectorAll("div.math")]) part.style.fontSize = "";
+    for (let size = FONT - 1; !isPhone() && size >= SMALLEST_FONT && overflows(box); size--) box.style.fontSize = `${size}px`;
+    if (isPhone()) box.querySelectorAll("div.math").forEach(fitFormula);
+    if (overflows(box)) box.tabIndex = 0; // what scrolls must be reachable by keyboard
+    else box.removeAttribute("tabindex");
+  }
+
+  function fitCurrent() {
     fit(Reveal.getCurrentSlide());
+    window.dispatchEvent(new Event("resize")); // dqlab.js then marks what scrolls
+  }
+
+  function toggleNotes(event) {
+    const showNotes = !Reveal.getConfig().showNotes;
+    event.currentTarget.ariaPressed = showNotes;
+    Reveal.configure({ showNotes });
+    Reveal.layout();
+  }
+
+  // A focused input takes the arrow keys. Keyboard users need that; after a click they should turn the page again.
+  let usesPointer = false;
+  function releaseFocus() {
+    if (usesPointer) document.activeElement.blur();
+  }
+
+  function listen() {
+    Reveal.on("slidechanged", fitCurrent);
+    small.addEventListener("change", () => {
+      Reveal.configure(chooseLayout());
+      fitCurrent();
+    });
+    document.querySelector(".dq-notes-button").addEventListener("click", toggleNotes);
+    document.addEventListener("pointerdown", () => { usesPointer = true; }, true);
+    document.addEventListener("keydown", event => {
+      usesPointer = false;
+      if (event.key !== "Escape" || !event.target.matches("input, select")) return;
+      event.target.blur();
+      event.stopPropagation();
+    }, true);
+    document.addEventListener("click", event => event.target.closest("select") || releaseFocus());
+    document.addEventListener("change", releaseFocus);
+    // An answer, its explanation or another frame of a control changes the size of the content.
+    for (const name of ["change", "toggle"]) {
+      document.addEventListener(name, () => MathJax.startup.promise.then(() => setTimeout(fitCurrent)), true);
+    }
+  }
+
+  async function start() {
+    const printed = new Promise(resolve => Reveal.on("pdf-ready", resolve));
+    await Reveal.initialize({
+      ...chooseLayout(), center: false, hash: true, slideNumber: "c/t", transition: "none", navigationMode: "linear",
+      controlsTutorial: false, scrollActivationWidth: null, pdfMaxPagesPerSlide: 1, plugins: [RevealNotes],
+    });
+    if (isPrint) await printed;
+    await Promise.allSettled([...document.fonts].filter(font => /MJX/.test(font.family)).map(font => font.load()));
+    if (isPrint) document.querySelectorAll(".slides section").forEach(fit);
+    fitCurrent();
+    if (!isPrint) listen();
     document.documentElement.dataset.ready = "yes";
-  });
-  Reveal.on("slidechanged", event => fit(event.currentSlide));
-  document.addEventListener("change", event => event.target.closest(".dq-predict") && fit(Reveal.getCurrentSlide())); // its result has appeared
+  }
+
   window.addEventListener("load", () => MathJax.startup.promise.then(start, start));
 })();

@@ -1,79 +1,181 @@
-"""A deck for each part: it opens as a file without a word of complaint, sets its maths, turns its pages by keyboard, and fits."""
+"""The decks, opened as files without a network: the arrow keys, the fit, notes, controls, predictions and printing."""
 
 import re
+from pathlib import Path
 
 import pytest
+from bs4 import BeautifulSoup
 
-from .book import HTML
+from .book import HTML, PAGES
 
 pytestmark = pytest.mark.browser
 
-DECKS = ["differential", "precision", "collaborative", "adaptive"]
+PARTS = ["differential", "precision", "collaborative", "adaptive", "workbench"]
+CHAPTERS = [page.removeprefix("book/") for page in PAGES if Path(page).parent.name in PARTS]
+SAMPLE = ["differential/differential-quantization.html", "precision/simq-plus.html"]
+DECKS = [pytest.param(name, marks=[] if name in SAMPLE else [pytest.mark.exhaustive]) for name in CHAPTERS]
+STATEMENTS = ".proof:is(.theorem, .lemma, .proposition, .corollary)"
 
-# Every fourth slide shown once; those whose content sticks out of the page sideways, or is cut below and cannot be scrolled by keyboard.
-WALK = """async () => {
-    const bad = [];
-    for (const slide of Reveal.getSlides().filter((_, i) => i % 4 === 1)) {
-        const {h, v} = Reveal.getIndices(slide);
-        Reveal.slide(h, v);
-        await new Promise(requestAnimationFrame);
-        const box = slide.querySelector('.dq-slide');
-        if (!box) continue;
-        if (!box.textContent.trim()) bad.push(`empty: ${h}, ${v}`);
-        if (box.scrollWidth > box.clientWidth + 2) bad.push(`wide: ${h}, ${v} ${box.textContent.slice(0, 60)}`);
-        if (box.scrollHeight > box.clientHeight + 4 && box.tabIndex !== 0) bad.push(`cut: ${h}, ${v} ${box.textContent.slice(0, 60)}`);
+# The current slide, after the answer to its question has been revealed.
+MEASURE = """async () => {
+    const box = document.querySelector('section.present .dq-slide');
+    if (box.querySelector('.dq-predict')) {
+        box.querySelector('input').click();
+        box.querySelector('summary').click();
+        for (let turn = 0; turn < 3; turn++) await new Promise(done => setTimeout(done));
     }
-    return bad;
+    await new Promise(requestAnimationFrame);
+    const parts = [box, ...box.querySelectorAll('div.math, mjx-container[display], pre, .dq-table')];
+    const frame = box.getBoundingClientRect();
+    return {
+        number: Reveal.getSlidePastCount(),
+        font: parseFloat(getComputedStyle(box).fontSize) * Reveal.getScale(),
+        tall: box.scrollHeight > box.clientHeight + 1,
+        wide: box.scrollWidth > box.clientWidth + 2,
+        scrolls: parts.some(part => part.scrollWidth > part.clientWidth + 2),
+        outside: frame.left < 0 || frame.top < 0 || frame.right > innerWidth || frame.bottom > innerHeight,
+        focusable: box.tabIndex === 0,
+        raw: /\\\\[([]|\\$/.test(box.innerText),
+    };
 }"""
 
 
-@pytest.mark.parametrize("name", DECKS)
-def test_a_deck_is_sound(visitor, name):
-    with visitor.page((HTML / "slides" / f"{name}.html").as_uri(), wait_for_maths=False) as page:
-        page.wait_for_function("document.documentElement.dataset.ready", timeout=60_000)
-        assert page.evaluate("Reveal.getTotalSlides()") >= 60
-        assert page.locator("mjx-merror").count() == 0 and page.locator("mjx-container").count() > 100
-        page.keyboard.press("Space")
-        page.keyboard.press("Space")
-        assert page.evaluate("Reveal.getIndices()")["v"] == 1
-        assert page.evaluate(WALK) == []
-        assert [problem for problem in page.problems if not re.search("file:", problem)] == []
+def open_deck(visitor, name, width=1300, query=""):
+    return visitor.page((HTML / "slides" / name).as_uri() + query, width, wait_for_maths=False)
+
+
+def wait(page):
+    page.wait_for_function("document.documentElement.dataset.ready")
+
+
+def go_to(page, selector):
+    """Show the first slide that has such an element, and return that slide."""
+    wait(page)
+    page.evaluate("css => Reveal.slide(Reveal.getSlides().findIndex(slide => slide.querySelector(css)))", selector)
+    return page.locator("section.present")
+
+
+def walk(page):
+    """Press the right arrow through the deck, and measure every slide."""
+    wait(page)
+    slides = []
+    for _ in range(page.locator(".dq-slide").count()):
+        slides.append(page.evaluate(MEASURE))
+        page.keyboard.press("ArrowRight")
+    assert [slide["number"] for slide in slides] == list(range(len(slides)))
+    return slides
+
+
+def parse(path):
+    text = re.sub(r"<(script|svg|pre)\b.*?</\1>", "", path.read_text(encoding="utf8"), flags=re.DOTALL)
+    return BeautifulSoup(text, "html.parser")
+
+
+def read(tag):
+    return " ".join(tag.text.split())
 
 
 @pytest.mark.parametrize("name", DECKS)
-def test_a_deck_has_every_chapter_and_no_exercise(name):
-    text = (HTML / "slides" / f"{name}.html").read_text(encoding="utf8")
-    titles = re.findall(r'<div class="dq-slide[^>]*><h1>(.*?)</h1>', text)
-    pages = sorted((HTML / "book" / name).glob("*.html"))
-    assert len(titles) == len(set(titles)) == len(pages)
-    assert "Take-away" in text and not re.search(r'class="[^"]*\b(exercise|solution)\b', text)
+def test_the_right_arrow_shows_every_slide_and_each_fits(visitor, name):
+    with open_deck(visitor, name) as page:
+        slides = walk(page)
+        assert 10 <= len(slides) <= 30
+        faults = ("tall", "scrolls", "outside", "raw")
+        assert [slide for slide in slides if slide["font"] < 16 or any(slide[fault] for fault in faults)] == []
+        assert page.locator("mjx-merror, mjx-mtext[style*='color: red']").count() == 0
+        assert page.locator(".dq-slide mjx-container").count() > 0
+        assert page.problems == []
 
 
-def test_controls_on_slides_answer(visitor):
-    """A slider on a slide moves its picture, and does not turn the page."""
-    with visitor.page((HTML / "slides" / "collaborative.html").as_uri(), wait_for_maths=False) as page:
-        page.wait_for_function("document.documentElement.dataset.ready", timeout=60_000)
-        page.evaluate(
-            "() => { const {h, v} = Reveal.getIndices(document.querySelector('.dq-explore').closest('section')); Reveal.slide(h, v); }"
-        )
-        control = page.locator("section.present section.present .dq-explore").first
-        place, frames = page.evaluate("Reveal.getIndices()"), set()
+@pytest.mark.parametrize("name", DECKS)
+def test_a_phone_shows_text_at_its_ordinary_size(visitor, name):
+    with open_deck(visitor, name, width=360) as page:
+        slides = walk(page)
+        assert [slide for slide in slides if slide["font"] < 16 or slide["wide"] or slide["outside"]] == []
+        assert all(slide["focusable"] for slide in slides if slide["tall"])
+
+
+@pytest.mark.parametrize("name", DECKS)
+def test_a_deck_has_whole_statements_with_ideas_and_its_prose_in_notes(name):
+    deck, chapter = parse(HTML / "slides" / name), parse(HTML / "book" / name)
+    boxes = f"{STATEMENTS}, .proof:is(.definition, .algorithm)"
+    assert [read(box) for box in deck.select(f".dq-slide :is({boxes})")] == [read(box) for box in chapter.select(boxes)]
+    assert len(deck.select(f"{STATEMENTS} + .dq-idea")) == len(chapter.select(STATEMENTS))
+    assert read(deck.select_one(".dq-slide > p")) == read(chapter.select_one("article .admonition > p:has(+ ul)"))
+    assert read(deck.select(".dq-slide > h2")[-1]) == "Take-away" and not deck.select(".exercise, .solution")
+    notes = " ".join(map(read, deck.select("aside.notes")))
+    prose = chapter.select("article section > :is(p, [id=proof]):not(#exercises *, #references *, .admonition *)")
+    assert prose and [read(block) for block in prose if read(block) not in notes] == []
+
+
+@pytest.mark.parametrize("part", PARTS)
+def test_the_page_of_a_part_links_to_its_decks(part):
+    links = [link["href"] for link in parse(HTML / "slides" / f"{part}.html").select("[href]")]
+    decks = [link.removeprefix("../slides/") for link in links if re.fullmatch(r"\.\./slides/.*\.html", link)]
+    assert decks == [name for name in CHAPTERS if name.startswith(f"{part}/")]
+    assert [
+        link for link in links if ":" not in link and not (HTML / "slides" / re.split("[?#]", link)[0]).exists()
+    ] == []
+
+
+def test_a_picture_keeps_its_defining_formula():
+    deck = parse(HTML / "slides" / "precision/simq-plus.html")
+    slide = next(slide for slide in deck.select(".dq-slide:has(.dq-picture)") if read(slide.h2) == "Counting types")
+    assert r"\operatorname{rank}=\binom{b_1}1" in slide.text
+
+
+def test_a_proof_is_in_the_notes_of_its_theorem():
+    """In the chapter another theorem stands between the two."""
+    slide = parse(HTML / "slides" / "precision/simq-plus.html").select_one("section:has(#may-simqplus-theorem-4-2)")
+    assert "Each repetition has mean" in read(slide.aside)
+
+
+def test_notes_open_in_a_window_and_on_the_page(visitor):
+    with open_deck(visitor, "precision/simq-plus.html") as page:
+        go_to(page, "#may-simqplus-lemma-delannoy")
+        with page.expect_popup() as opened:
+            page.keyboard.press("s")
+        notes = opened.value.locator(".speaker-controls-notes .value")
+        notes.get_by_text("take one step towards 0").wait_for()
+        assert notes.locator("math").first.is_visible() and "\\(" not in notes.inner_text()
+        opened.value.close()
+        page.get_by_role("button", name="Notes").click()
+        page.locator(".speaker-notes").get_by_text("take one step towards 0").wait_for()
+        assert page.problems == []
+
+
+def test_a_slider_moves_its_picture_and_does_not_turn_the_page(visitor):
+    with open_deck(visitor, "precision/simq-plus.html") as page:
+        control = go_to(page, ".dq-explore input[type=range]").locator(".dq-explore")
+        number, frames = page.evaluate("Reveal.getSlidePastCount()"), set()
         control.locator("input[type=range]").first.focus()
-        for key in ("Home", "End"):
+        for key in ("Home", "ArrowRight", "End"):
             page.keyboard.press(key)
             frames.add(control.get_attribute("data-frame"))
-        assert page.evaluate("Reveal.getIndices()") == place and len(frames) == 2
+        assert page.evaluate("Reveal.getSlidePastCount()") == number and len(frames) == 3
+        page.keyboard.press("Escape")
+        page.keyboard.press("ArrowRight")
+        assert page.evaluate("[Reveal.getSlidePastCount(), Reveal.isOverview()]") == [number + 1, False]
 
 
-def test_a_result_waits_for_an_answer(visitor):
-    """A question and what the next cell prints stand on one slide, and the second is not seen before an answer is chosen."""
-    with visitor.page((HTML / "slides" / "differential.html").as_uri(), wait_for_maths=False) as page:
-        page.wait_for_function("document.documentElement.dataset.ready", timeout=60_000)
-        page.evaluate(
-            "() => { const {h, v} = Reveal.getIndices(document.querySelector('.dq-result').closest('section')); Reveal.slide(h, v); }"
+def test_a_result_waits_for_an_answer_and_the_arrow_works_after_the_click(visitor):
+    with open_deck(visitor, "precision/simq-plus.html") as page:
+        slide = go_to(page, ".dq-result")
+        number = page.evaluate("Reveal.getSlidePastCount()")
+        assert not slide.locator(".dq-result").is_visible()
+        slide.locator(".dq-predict label").first.click()
+        assert slide.locator(".dq-result").is_visible()
+        page.keyboard.press("ArrowRight")
+        assert page.evaluate("Reveal.getSlidePastCount()") == number + 1
+
+
+def test_a_deck_prints_one_slide_per_page(visitor):
+    with open_deck(visitor, "differential/differential-quantization.html", query="?print-pdf") as page:
+        wait(page)
+        page.emulate_media(media="print")
+        boxes = page.locator(".dq-slide")
+        assert boxes.evaluate_all(
+            "all => all.every(box => box.clientHeight && box.scrollHeight <= box.clientHeight + 1)"
         )
-        result = page.locator("section.present section.present .dq-result")
-        assert not result.is_visible()
-        page.locator("section.present section.present .dq-predict input").first.focus()
-        page.keyboard.press("Space")
-        assert result.is_visible()
+        assert page.locator(".dq-result").first.is_visible()
+        assert len(re.findall(rb"/Type\s*/Page\b", page.pdf(prefer_css_page_size=True))) == boxes.count()

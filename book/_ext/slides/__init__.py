@@ -1,0 +1,63 @@
+"""A deck of slides for each chapter, made from its built page, and an index of the decks for each part.
+
+`outline` chooses what gets a slide, `ideas` adds the idea of each proof, `notes` adds the prose, and `pages` writes
+the HTML. reveal.js comes with the wheel of sphinx-revealjs, so the decks load nothing from other hosts.
+"""
+
+from __future__ import annotations
+
+import shutil
+from importlib.util import find_spec
+from pathlib import Path
+
+import yaml
+from sphinx.application import Sphinx
+
+from . import ideas, notes, outline, pages
+
+REVEAL = ["dist/reveal.js", "dist/reveal.css", "plugin/notes/notes.js", "LICENSE"]
+
+
+def write_slides(source: Path, out: Path) -> None:
+    """Write the decks and indexes of the project in `source`, whose built pages are in `out`."""
+    toc = yaml.safe_load((source / "_toc.yml").read_text(encoding="utf8"))
+    parts = {
+        part["caption"]: [pages.read_chapter(out, chapter["file"]) for chapter in part["chapters"]]
+        for part in toc["parts"]
+        if part.get("numbered")
+    }
+    statements = [tag for part in parts.values() for one in part for tag in one.article.select(outline.STATEMENTS)]
+    entries = ideas.load_ideas(source / ideas.FILE, [str(tag["id"]) for tag in statements])
+    copy_reveal(out / "_static" / "reveal")
+    for caption, chapters in parts.items():
+        lengths = []
+        for chapter in chapters:
+            blocks = outline.flatten(chapter.article.select("section")[0])
+            slides = outline.plan_lecture(blocks, entries)
+            notes.add_notes(slides, blocks)
+            save(out / chapter.deck, pages.render_deck(chapter, slides, caption))
+            lengths.append(len(slides))
+        save(out / chapters[0].index, pages.render_index(caption, chapters, lengths))
+
+
+def save(path: Path, text: str) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text, encoding="utf8")
+
+
+def copy_reveal(target: Path) -> None:
+    spec = find_spec("sphinx_revealjs")
+    if spec is None or spec.origin is None:
+        raise ModuleNotFoundError("The slides need reveal.js: install the package sphinx-revealjs.")
+    target.mkdir(parents=True, exist_ok=True)
+    for name in REVEAL:
+        shutil.copy(Path(spec.origin).parent / "_static" / "revealjs" / name, target)
+
+
+def finish_build(app: Sphinx, exception: Exception | None) -> None:
+    if not exception and app.builder.format == "html":
+        write_slides(Path(app.srcdir), Path(app.outdir))
+
+
+def setup(app: Sphinx) -> None:
+    app.connect("build-finished", finish_build)

@@ -1,0 +1,602 @@
+# The idea of each proof, for the slides: one or two sentences, with formulas between dollar signs.
+# Every theorem, lemma, proposition and corollary of a chapter needs an entry under its label, or the build fails.
+# A `setting` stands above the statement. It repeats hypotheses and symbols that the chapter gives in the prose before it.
+
+# The bit bottleneck
+lin-bottleneck-dq:
+  setting: >-
+    DQ-GD quantizes $u_t=(\hat x_t-x_{t+1})/\eta$, the step that takes the server to the unquantized iterate. The step
+    size is $\eta=\frac2{L+\mu}$ and $\sigma_{\mathrm{GD}}=\frac{\kappa-1}{\kappa+1}$.
+  idea: >-
+    Proved in the chapter on differential quantization. Each message corrects the error of the last, so the server is
+    one quantization error away from the unquantized path, and the range of that error shrinks geometrically.
+lin-bottleneck-converse: >-
+  The first bound counts the server's possible end points. The second, proved in the chapter on converses, holds because
+  a nonzero step is at least a fixed fraction of its range, and the ranges shrink no faster than
+  $\sigma_{\mathrm{GD}}^t$.
+lin-bottleneck-nq:
+  setting: >-
+    NQ-GD quantizes $u_t=\nabla f(\hat x_t)$, with a quantizer of covering efficiency $\rho_n$.
+  idea: >-
+    Proved in the chapter on differential quantization. Every step adds a quantization error proportional to the current
+    bound on the distance, so the two factors add.
+lin-bottleneck-counting: >-
+  The server has at most $2^{nRT}$ possible end points. By volume, balls around them cover the ball of radius $D$ only
+  if their radius is at least $D\,2^{-RT}$; put the minimiser at the farthest point.
+lin-bottleneck-cheapest:
+  setting: >-
+    With the factor $\sigma$, a digit costs $B(R)=nR/\log_{10}(1/\sigma)$ bits. The lossless rate is
+    $R^*=\log_2(1/\sigma_{\mathrm{GD}})$.
+  idea: >-
+    Substitute $\sigma=2^{-\min\{R,R^*\}}$ into the price of a digit. Bits beyond $R^*$ do not improve the factor.
+
+# Quantizers
+lin-quantizers-uniform: >-
+  Each coordinate errs by at most half a cell, $1/K$, and at a corner of a cell all $n$ do. The largest ball inside the
+  cube has radius 1.
+lin-quantizers-volume: >-
+  Balls of radius $d$ around the quantizer's points cover a ball of radius $r$. Compare volumes and take $n$-th roots.
+lin-quantizers-own-norm: >-
+  In each coordinate the error is at most half a cell. For the converse, repeat the volume argument with cubes in place
+  of balls.
+lin-quantizers-rogers: >-
+  Cited from Rogers, not proved here. He covers the unit ball with $d^{-n}$ balls of radius $d$, times a polynomial in
+  $n$ whose $n$-th root tends to 1.
+
+# Gradient descent
+lin-gd-lemma-B-2: >-
+  With $d=x_t-x^*$, the gradient lies in the ball whose diameter runs from $\mu d$ to $Ld$. The step size
+  $\frac2{L+\mu}$ maps the centre of this ball to $d$, so the new error is at most the scaled radius.
+lin-gd-cocoercive: >-
+  Subtract $\frac\mu2\norm x^2$ to get a convex, $(L-\mu)$-smooth function, and combine its upper and lower bounds at
+  both points. This gives $\inner{g-\mu d}{Ld-g}\ge0$, which by Thales' theorem describes the ball.
+lin-gd-any-step: >-
+  The step $\eta g$ lies in the ball with diameter from $\eta\mu d_t$ to $\eta Ld_t$. The point of this ball farthest
+  from $d_t$ is an end of that diameter.
+lin-gd-lemma-C-1: >-
+  Put the whole initial error along the eigenvector, with eigenvalue $\mu$ or $L$, that this step size handles worst.
+  Every step then multiplies its length by exactly $c(\eta)$.
+
+# Differential quantization
+lin-dq-theorem-naive: >-
+  If the distance is at most $d_t$, the range $Ld_t$ contains the gradient. The gradient step leaves
+  $\sigma_{\mathrm{GD}}d_t$ and the quantization error adds at most $\eta L\rho'd_t$; use induction.
+lin-dq-own-norm: >-
+  The server is one error away from the unquantized path. In the maximum norm that error is at most $r_t/K$, and the
+  ranges decay with the larger of $\sigma_{\mathrm{GD}}$ and $2^{-R}$; the $\sqrt n$ of changing norms vanishes in the
+  $t$-th root.
+lin-dq-lemma-B-1: >-
+  By induction, the worker takes its gradient on the unquantized path. Subtracting the old error from the input cancels
+  it at the server, and only the new error remains.
+lin-dq-theorem-III-1: >-
+  The server is one error away from the unquantized path. The path contracts by $\sigma_{\mathrm{GD}}$, and the ranges,
+  which bound the error, by the larger of $\sigma_{\mathrm{GD}}$ and $\rho_n2^{-R}$.
+lin-dq-lemma-B-3: >-
+  By induction: the input is a gradient of norm at most $\sigma_{\mathrm{GD}}^tLD$ minus an error of norm at most
+  $\rho'r_{t-1}$. Unrolling the recursion for $r_t$ gives a geometric sum.
+lin-dq-theorem-B-1: >-
+  Apply the triangle inequality to $\hat x_t=x_t-\eta e_{t-1}$. Insert the bound for gradient descent and the bound on
+  the quantization error.
+lin-dq-theorem-adaptive: >-
+  Split the bits of a coordinate into streaks of equal bits. The last move of a streak is eventually at most half that
+  of the previous streak plus $2\varepsilon$, so in the limit the server overshoots $c\pm\varepsilon$ by at most
+  $4\varepsilon$.
+lin-dq-lemma-E-1: >-
+  The corrected point $z_t=\hat x_t+\eta e_{t-1}$ follows gradient descent, but with the gradient taken at $\hat x_t$.
+  Smoothness bounds the effect of this shift; then change back from $z$ to $\hat x$.
+
+# Momentum
+lin-mom-lemma-quadratic:
+  setting: >-
+    Here $s=1-\frac1{\sqrt\kappa}$.
+  idea: >-
+    Along each eigenvector the error obeys a second-order linear recursion whose roots have modulus at most
+    $\sigma_{\mathrm{HB}}$, or $s$. The worst case is a double root, which contributes the factor linear in $t$.
+lin-mom-lemma-B-5: >-
+  Nesterov's theorem, cited and not proved here, bounds $f(y_t)-f(x^*)$, and strong convexity turns this into a
+  distance. The point $x_t$ is a fixed combination of $y_t$ and $y_{t-1}$.
+lin-mom-free: >-
+  The error bounds decay with the factor $\max\{\sigma,2^{-R}\}$. The server's deviation from the unquantized path obeys
+  $d_{t+1}=\gamma d_t-\eta e_t$, so old errors decay by $\gamma$ per step.
+lin-mom-total: >-
+  At such a rate the factor is $2^{-R}$: up to a polynomial in $T$, every $n$ bits halve the distance. Counting end
+  points shows that no scheme does better.
+lin-mom-noisy: >-
+  As for DQ-GD, the server's deviation is $-\eta_{t-1}e_{t-1}$. The ranges obey a contracting recursion, so the errors
+  are bounded and the deviation is of the order of the step size.
+lin-mom-theorem-III-2: >-
+  The input is a gradient on the unquantized path minus a combination of the last two errors, so by induction it stays
+  in range. The ranges obey a second-order recursion with the dominant root $\zeta_+$, driven by gradients that decay
+  with $\sigma_{\mathrm{AGD}}$.
+lin-mom-theorem-III-3: >-
+  As for DQ-AGD: the server is one error away from the unquantized path, and the ranges decay with
+  $\max\{\sigma_{\mathrm{HB}},\zeta_+\}$. The bound on heavy ball's own gradients needs a quadratic $f$.
+lin-mom-lemma-B-4: >-
+  By induction. The correction $\ell_t$ in the input is exactly what the old errors contribute to the server's momentum
+  step, so they cancel and only the new error remains.
+
+# Heavy ball
+lin-heavy-lemma-B-8: >-
+  There is no proof: heavy ball can cycle on a function of this class. Each step's matrix has spectral radius $\sigma$,
+  but a product of different such matrices can grow.
+lin-heavy-quadratics: >-
+  Along each eigenvector the recursion has two roots of modulus $\sigma$. The worst case is the double root $-\sigma$ at
+  the eigenvalue $L$, which gives the factor linear in $t$.
+lin-heavy-alternating: >-
+  Multiply the two matrices. The product has determinant $\sigma^4$ and trace $-6\sigma^2$, which determine its
+  eigenvalues.
+lin-heavy-three: >-
+  Prescribe that one of three points lies beyond the flat stretch; the cycle then solves a linear system. The stretch
+  fits between the points once $\sigma\ge\frac{\sqrt5-1}2$, that is $\kappa\ge9+4\sqrt5$.
+lin-heavy-tmm-bound: >-
+  Combine two inequalities for smooth convex functions, with the weights $1-s^2$ and $s^2$, into a Lyapunov function
+  with $V_{t+1}\le s^2V_t$. It bounds an extrapolated point, and the iterates are convex combinations of such points and
+  the start.
+lin-heavy-any: >-
+  By induction. The errors subtracted in $u_t$ are exactly those that the server's momentum step carries forward, so
+  they cancel.
+lin-heavy-dq-tmm: >-
+  The bound for triple momentum shows that the first term of $r_t$ bounds the gradient, and the other terms bound the
+  correction. The rest is the proof for DQ-AGD.
+
+# Converses
+lin-conv-volume: >-
+  If every point of the ball is within $d$ of one of the $N$ points, comparing volumes gives $Nd^n\ge D^n$. The server
+  can reach at most $2^{nRT}$ points; put the minimiser at the farthest point.
+lin-conv-almost: >-
+  The balls of radius $\varepsilon_T$ around the $2^{nRT}$ end points fill at most a fraction $T^{-2}$ of the volume.
+  These probabilities are summable, so the Borel–Cantelli lemma applies.
+lin-conv-dictation: >-
+  Large ranges force quantization errors in new directions, until the errors span $\R^n$. The worker may then choose any
+  input, and sends the server's remaining distance to $x^*$.
+lin-conv-no-faster: >-
+  A nonzero step is at least a fixed fraction of the range. A server that converges faster than $\sigma^t$ must
+  therefore stop, exactly at $x^*$, and only countably many points can be reached in this way.
+lin-conv-exact: >-
+  The upper bound is the convergence theorem. Counting gives $2^{-R}$, and the ranges, which are at least
+  $\sigma_{\mathrm{GD}}^tLD$, give $\sigma_{\mathrm{GD}}$.
+lin-conv-hidden: >-
+  Use a quantizer that overshoots by a factor $1+\theta$, so that its error stores a multiple of the last step. The
+  scheme is then triple momentum with a perturbation that vanishes as the rate grows.
+lin-conv-lemma-C-2: >-
+  On the chain a gradient couples only neighbouring coordinates, so $x_t$ is zero beyond coordinate $t$. The minimiser
+  has the coordinates $\sigma_{\mathrm{HB}}^i$, and its tail remains as error.
+
+# Lattices
+lin-lat-lemma-voronoi: >-
+  A lattice point nearest to $x$ has norm at most $c+R_{\rm c}=s\,r_{\rm p}$, so it lies in the Voronoi cell of
+  $s\Lambda$ and is decoded correctly. The error is then at most the covering radius.
+lin-lat-lemma-ball: >-
+  Some lattice point nearest to $x$ is shorter than $c+R_{\rm c}=d$, so it is in the code. Estimate $N$ by the volume of
+  that ball divided by the volume of a cell.
+lin-lat-own-norm: >-
+  Measure a vector by its longest block: in this norm the error is at most $\rho'_{\rm b}r_t$. Repeat the proof for the
+  scalar quantizer; the factor $\sqrt{n/b}$ vanishes in the $t$-th root.
+
+# Many workers
+lin-many-theorem-V-1: >-
+  Minimise the convex function $\sum_kL_k2^{-R_k}$ for a given sum rate. By the Karush–Kuhn–Tucker conditions, all
+  workers with a positive rate have the same term $\nu$, and those with $L_k\le\nu$ are silent.
+lin-many-lemma-D-1: >-
+  The server's step is a gradient step on $f$, which contracts by $\sigma_{\mathrm{GD}}$, plus $\eta$ times the mean
+  error. Apply the triangle inequality.
+lin-many-theorem-D-1:
+  setting: >-
+    Let $C=\frac{\eta\rho_n}K\sum_kL_k2^{-R_k}$.
+  idea: >-
+    By induction. All local gradients vanish at the shared minimiser, so they stay in range, and the errors add at most
+    $C\sigma^tD$ to the distance.
+lin-many-one: >-
+  The condition number of $f$ is a weighted mean of the workers' condition numbers, so the smallest is at most $\kappa$.
+  That worker's minimiser is $x^*$; apply the theorem for one worker.
+lin-many-naive-price: >-
+  The chapter gives a sketch. One large coordinate forces a large range, and an even quantizer has no output near 0, so
+  every other coordinate overshoots and at least doubles.
+lin-many-theorem-D-2: >-
+  Repeat the induction for a shared minimiser. Each local minimiser is up to $2D$ from $x^*$, which adds a constant to
+  every range and $2DC$ to the distance in every round.
+lin-many-theorem-differences: >-
+  A local gradient changes by at most $L_k$ times the step, and the step depends only on the mean gradient and the
+  errors. The bounds on distance and range thus obey a linear recursion without a constant term.
+lin-many-converse: >-
+  The minimisers that produce one transcript form a product set, so some worker's minimiser remains uncertain. It enters
+  $x^*$ with the weight $1/K$; a volume bound, summed over transcripts, gives the result.
+
+# Oracles
+may-lemma-lipschitz: >-
+  The oracle's mean answer is a subgradient, and by convexity of the norm it has $\ell_q$ norm at most $B$. Apply
+  Hölder's inequality to the subgradient inequality.
+may-thm-2-2: >-
+  The upper bounds are projected subgradient descent for $p\ge2$ and mirror descent for $p<2$. The lower bounds, proved
+  in their own chapter, hide the signs of a linear function in the oracle's noise.
+may-thm-2-3: >-
+  In the mean, each step reduces the squared distance to $x^*$ (for $p<2$, a Bregman divergence) by a multiple of the
+  suboptimality, up to a term in the second moment. Sum over steps and optimise the step size; only the mean and second
+  moment of $Q$ enter.
+
+# SimQ
+may-simq-theorem-4-1: >-
+  The output is 0 or one of $2d$ corners of length $B$. The corner $\operatorname{sign}(y_i)Be_i$ has probability
+  $|y_i|/B$, so the mean is $y$.
+may-simq-lemma-signs: >-
+  The message carries at most $r$ bits about $d$ independent signs, so at most $r/d$ per sign on average. By Jensen's
+  inequality this limits the conditional means of the signs, which are the best decoder's output.
+
+# SimQ⁺
+may-simqplus-theorem-4-2: >-
+  Averaging $k$ independent draws preserves the mean and divides the variance by $k$. The average depends only on the
+  type, one of $\binom{d+k}k$, and on at most $k$ signs.
+may-simqplus-theorem-3-1: >-
+  Take $k=\lfloor d^{2/p}\rfloor$ draws. Then $\alpha_0\le\sqrt3B$, within the factor 4 that the target allows, and the
+  message has at most the stated length.
+may-simqplus-lemma-delannoy:
+  setting: >-
+    $D(d,k)$ is the number of $z\in\mathbb Z^d$ with $\norm z_1\le k$.
+  idea: >-
+    There are $D(d-1,k)$ points with $z_1=0$. Move every other point one step towards $z_1=0$: this reaches each point
+    of the pyramid of radius $k-1$, and those with $z_1=0$ twice.
+may-simqplus-theorem-rate: >-
+  The sum of $s^{\norm z_1}$ over $\mathbb Z^d$ is $\bigl(\frac{1+s}{1-s}\bigr)^d$, and each point of the pyramid
+  contributes at least $s^k$; optimise $s$. For the limit, the distribution with these weights concentrates near
+  $\norm z_1=k$.
+may-simqplus-systematic:
+  setting: >-
+    Space $k$ points $B_1/k$ apart on $[0,B_1)$, with one uniform offset, and count those in consecutive intervals of
+    lengths $|y_i|$.
+  idea: >-
+    An interval contains its expected number of points, rounded up or down. So each count is unbiased and has variance
+    at most $\frac14$.
+
+# RATQ
+may-ratq-cuq-lemma: >-
+  The output is the lower level plus $\Delta$ times a Bernoulli variable with mean $\varphi$.
+may-ratq-subgaussian: >-
+  A rotated coordinate is a sum of the independent terms $\pm Y_j/\sqrt d$. Apply Hoeffding's inequality.
+may-ratq-theorem: >-
+  The rounding variance is proportional to the square of the range that a block uses. After the rotation, the
+  probability of needing the next range falls faster than the squared ranges grow, so their mean is
+  $O\bigl((1+\ln s)B^2/d\bigr)$.
+may-ratq-rcs-lemma:
+  setting: >-
+    The quantizer is RATQ with $k=7$ and $s=1$ on a uniform random set of $n$ of the $d$ rotated coordinates, scaled by
+    $d/n$.
+  idea: >-
+    Each coordinate is sent with probability $n/d$ and scaled by $d/n$. This preserves the mean and multiplies the
+    second moment by $d/n$.
+
+# Below p = 2
+may-bt-thm-2-3: >-
+  The Bregman divergences to $x^*$ telescope, and strong convexity of the mirror map, with modulus $p'-1$, bounds the
+  remainder by the second moment. Changing from the norm $\ell_q$ to $\ell_{q'}$ costs at most a factor $e$.
+may-bt-offset:
+  setting: >-
+    $Q$ rounds the partial sums of $|y_i|$ to a grid of step $Bd^{-1/q}$, with one uniform offset, and sends their
+    signed differences with the pyramid code.
+  idea: >-
+    With a common offset each count is unbiased and off by less than 1, and the counts sum to at most $d$. The message
+    is thus a point of the pyramid of radius $d$, which has at most $(3+2\sqrt2)^d$ points.
+may-bt-cuq-alone: >-
+  Each coordinate errs by at most one step, so a step of order $Bd^{-1/q}$ suffices. With a much larger step, enough
+  coordinates of a flat vector are rounded up to make the norm large (Paley–Zygmund).
+may-bt-ratq-alone: >-
+  For $q\ge2$ the input has Euclidean norm at most $B'$, and the $\ell_q$ error is at most the Euclidean error. The
+  levels are chosen so that RATQ's mean squared error is at most $B^2/2$.
+may-bt-few: >-
+  Each large coordinate contributes more than $c^q=B^q\Delta_1/d$ to $\norm y_q^q$, which is at most $B^q$.
+may-bt-lem-5-1: >-
+  No small coordinate exceeds the range $c$, so CUQ is unbiased. Each errs by at most one step, and the levels are
+  chosen so that the squared $\ell_q$ error is at most $B^2/2$.
+may-bt-lem-5-2: >-
+  The positions of the large coordinates take $d$ bits. RATQ spends about $\Delta_1$ bits on each of $d/\Delta_1$
+  values, and its mean squared error is at most $B^2/2$.
+may-bt-thm-3-1: >-
+  Add the two parts. Each is unbiased with second moment at most $3B^2$, so the sum has at most $12B^2$, and the message
+  lengths add.
+may-bt-padding: >-
+  If $2^j\le\Delta_1<2^{j+1}$, then $d/2^j$ is a power of two and at least $d/\Delta_1$. So $N\le d/2^j$, while
+  $\Delta_1+1\le2^{j+1}$.
+
+# Lower bounds
+may-low-theorem-6-1: >-
+  Hide random signs in a linear function, so that a small error requires learning them. Bound the information in $r$
+  bits of the Paninski or the Bernoulli oracle, and take the largest slope at which $T$ messages do not suffice.
+may-low-theorem-6-2: >-
+  The argument with the Bernoulli oracle does not use $p\ge2$. Its slope and the size of the domain depend on $p$, but
+  their product does not.
+may-low-lemma-assouad:
+  setting: >-
+    $\Lambda=DB$ for the Bernoulli and $\Lambda=DB\,d^{-1/p}$ for the Paninski oracle; $\psi(b)=1-h(\frac{1+b}2)$ with
+    the binary entropy $h$.
+  idea: >-
+    The error is a mean over coordinates, and the best guess of each sign is limited by its bias given $M$. The signs
+    are independent and $\psi$ is convex, so the mean bias is at most $\psi^{-1}(I(V;M)/d)$.
+may-low-lemma-sdpi: >-
+  A bias $b$ of $Y_i$ is only a bias $2\delta b$ of $V_i$, which shrinks the information by a factor $4\delta^2$. Sum by
+  the chain rule; the message has at most $\min\{r,d\}$ bits of information about $Y$.
+may-low-lemma-chi: >-
+  Bound the information by a $\chi^2$ divergence, in which pairwise independence removes the cross terms. Each of the
+  $2^r$ messages then contributes at most $2\delta^2/d$.
+may-low-lemma-fano: >-
+  Cited from Cover and Thomas, not proved here. Given the estimate, $V$ is described by one bit that says whether it is
+  wrong, and by $\log|\mathcal V|$ more bits only if it is.
+may-low-lemma-translate: >-
+  A uniformly random translate makes the hidden corner uniform on the cube, where both bounds hold. The mean information
+  over translates is no larger, so some translate obeys the bound.
+may-low-theorem-3-1: >-
+  For the lower bounds, compare each lower bound on the error with the target accuracy and solve for $r$. The upper
+  bounds are the message lengths of SimQ⁺ and of rounding with a common offset.
+
+# Gain and shape
+may-gs-psgd: >-
+  Repeat the proof for unbiased quantizers. The mean message is within $\beta$ of a subgradient, which adds at most
+  $\beta D$ to every term of the average.
+may-gs-least-bias: >-
+  Let the oracle answer with length $2M$ with probability $B^2/(4M^2)$, and with 0 otherwise. Each rare answer loses at
+  least $M$; clipping attains the bound because $(g-M)^+\le g^2/(4M)$.
+may-gs-product: >-
+  Given the input, gain and shape are quantized independently, so their moments multiply. The shape is unbiased, so only
+  the gain contributes a bias.
+may-gs-aguq-lemma: >-
+  The range in use is the first one or within a factor $\sqrt a$ of the gain, which bounds the rounding variance. Only
+  an overflow causes a bias, and the second moment bounds that tail.
+may-gs-growth: >-
+  A rare answer of length $g$ forces an output of comparable length, or else the bias or the second moment is too large.
+  Geometrically spaced $g$ from $B$ to order $B\sqrt T$ therefore need different outputs.
+may-gs-points: >-
+  The proof is an exercise. The bias forces an output of at least $\frac14B\sqrt T$, and the second moment allows a
+  ratio of at most $A$ between neighbouring outputs above $B$.
+
+# Gossip and mixing
+rei-gossip-theorem-mixing: >-
+  Expand the models in the eigenvectors of $W$. The mean is the mode with eigenvalue 1, and each round multiplies every
+  other mode by at most $\beta$ in magnitude.
+rei-gossip-theorem-floor:
+  setting: >-
+    The models obey $X_{t+1}=W_\varepsilon X_t+\varepsilon N\,\Xi_t$, with the errors $\xi_i$ as the rows of $\Xi_t$;
+    $u_k$ are the eigenvectors of $W$.
+  idea: >-
+    Each mode obeys a scalar linear recursion with noise. In the mode of the mean, with eigenvalue 1, the variances add
+    up; in the others they form a convergent geometric series.
+rei-gossip-theorem-agreement: >-
+  The mean is a bounded martingale, so it converges and the rounding variances are summable. The models therefore
+  approach the grid, the noise vanishes, and gossip brings them to the same point.
+rei-gossip-theorem-choco: >-
+  Cited from Koloskova et al., not proved here. A step contracts the disagreement and increases the lag of the memories
+  by a term of order $\gamma$; a message contracts the lag by $1-\omega$.
+
+# Stragglers and deadlines
+rei-strag-waiting:
+  setting: >-
+    $\tau_n=\E\max_{i\le n}1/V_i$ is the mean time of a gradient at the slowest of $n$ nodes.
+  idea: >-
+    The least of $n$ independent speeds exceeds $v$ exactly if all of them do. This gives its distribution in each case;
+    integrate $1/v$ against it.
+rei-strag-lemma-1: >-
+  Given the speed, the mean of $k$ independent gradients has variance at most $\gamma^2/k$. Average over the speed;
+  rounding $VT_d$ down to an integer costs at most a factor 2.
+rei-strag-best:
+  setting: >-
+    Time multiplied by error is proportional to $\Phi(T_d)=(T_d+T_{\mathrm{comm}})(\varphi+\E[1/V]/T_d)$, where
+    $\varphi$ is the variance that larger batches do not reduce.
+  idea: >-
+    Multiplied out, $\Phi$ is a constant plus one term proportional to $T_d$ and one to $1/T_d$. The sum is least where
+    these two are equal.
+rei-strag-target:
+  setting: >-
+    The nodes agree, messages are exact, and $f$ is a quadratic with equal curvatures. The relative squared error obeys
+    $e_{t+1}=(1-r)^2e_t+r^2\nu\,\E[1/V]/T_d$ from $e_0=1$, and $\bar r<1$.
+  idea: >-
+    At the best deadline the step is at its cap, and the limiting error is below the target only if $T_d>T_0$. For the
+    upper bound, compare with the deadline $2T_0$, whose limiting error is half the target.
+
+# QuanTimed-DSGD
+rei-qt-sgd: >-
+  Messages and batch gradients are unbiased, which gives the mean. Rearranging the update gives the step.
+rei-qt-curvature: >-
+  The eigenvalues of $I-W$ lie between 0 and $1-\lambda_n$. The losses add curvatures between $\alpha\mu$ and
+  $\alpha K$.
+rei-qt-one-step:
+  setting: >-
+    $e_t=\E\norm{\mathbf x_t-\mathbf x^*_\alpha}^2$ and $w=\norm{W-W_D}$. No batch is empty, and a batch gradient has
+    variance at most $\gamma_2^2$.
+  idea: >-
+    Expand the squared distance after a step of SGD. Strong convexity bounds the cross term and smoothness the gradient;
+    the variances of rounding and of batches add.
+rei-qt-lemma-4: >-
+  Unroll the recursion. The initial error decays exponentially, and the noise terms form a geometric series.
+rei-qt-lemma-2: >-
+  Under the condition on $\varepsilon$, one step contracts by $1-\alpha\varepsilon\mu=1-\mu T^{-2\delta}$. Unroll this
+  recursion with its two noise terms.
+rei-qt-lemma-3-sharp: >-
+  At the minimiser of the penalty, $(I-W)\mathbf x$ balances $\alpha$ times the gradients, so the spectral gap bounds
+  the disagreement. Strong convexity and smoothness then bound the error of the mean by the disagreement.
+rei-qt-lemma-3: >-
+  Weaken the first bound of the previous lemma, using $\norm{\mathbf g^*}\le D$ and $1-\lambda_2\ge1-\beta$.
+rei-qt-theorem-1:
+  setting: >-
+    No batch is empty. The schedule is $\alpha=T^{-\delta/2}$, $\varepsilon=T^{-3\delta/2}$ with $0<\delta<\frac12$.
+  idea: >-
+    Split the error into the distance to the minimiser of the penalty and the bias of that minimiser. With the schedule,
+    the rounding noise and the squared bias are both of order $T^{-\delta}$.
+
+# The non-convex case
+rei-nonconvex-sharper: >-
+  Gossip contracts the consensus error while noise and differing gradients add to it; $M$ is the fixed point of this
+  recursion. Summing the descent lemma over $t$ then bounds the gradients.
+rei-nonconvex-descent: >-
+  Gossip leaves the average unchanged, so the average takes a noisy gradient step, with gradients evaluated at the
+  nodes' own models. Smoothness gives the descent, and bounds the effect of these displaced gradients by $K^2M_t$.
+rei-nonconvex-contraction: >-
+  Subtracting $J$ removes the eigenvalue 1. The other eigenvalues are $1-\varepsilon+\varepsilon\lambda_i$, with
+  $|\lambda_i|\le\beta$.
+rei-nonconvex-theorem-2: >-
+  It follows from the sharper theorem: the hypotheses here are stronger, and $M\le M'$.
+
+# Sparse models
+xu-sparse-optimality: >-
+  A convex function is minimal exactly where 0 is a subgradient. The subgradients of $|x_i|$ are
+  $\operatorname{sign}x_i$ away from zero and all of $[-1,1]$ at zero.
+xu-sparse-landing: >-
+  For each of the three signs of $x$, the subgradient step is a shift, which has one zero. The soft threshold maps all
+  of $[-\eta\lambda,\eta\lambda]$ to zero.
+xu-sparse-closed: >-
+  Both problems separate over coordinates, into a quadratic plus a multiple of $|x|$. The optimality condition has three
+  cases, by the sign of $x$, and together they are the soft threshold.
+xu-sparse-certificate: >-
+  The logistic loss is the maximum of $h(u)-um$ over $u\in[0,1]$, so any $u_n$ give a linear lower bound. If
+  $\norm w_\infty\le\lambda$, the penalty dominates its linear term.
+xu-sparse-memory:
+  setting: >-
+    A weight is zero, and receives one gradient $q$ at step $t$ and none afterwards.
+  idea: >-
+    After step $t$ the matrix $H$ is constant, and both weights lose $\eta\lambda/H$ per step. CMD subtracts $\lambda$
+    from $|q|$ once for each step from $t$ on, RDA once for each step from the start.
+xu-sparse-sparser: >-
+  Sum CMD's optimality conditions over the steps. The penalty removes at most $t\lambda$ from the sum of the gradients,
+  and RDA removes exactly that much or returns zero.
+xu-sparse-eta: >-
+  A soft threshold scales with its argument and its threshold. Dividing either update by $\eta$ gives a recursion for
+  $x_t/\eta$ that does not contain $\eta$.
+
+# Ternary and threshold quantization
+xu-tern-signs-error:
+  setting: >-
+    $Q$ is unbiased ternary quantization with the scale $s$, without clipping.
+  idea: >-
+    Coordinate $i$ is unbiased and has the second moment $s|v_i|$; subtract $v_i^2$ and sum. The worst vector is flat
+    for the Euclidean norm, and a spike on a flat background for the maximum.
+xu-tern-best:
+  setting: >-
+    Minimise $\norm{v-su}^2$ over $s\ge0$ and $u\in\{-1,0,1\}^d$. $S_j$ is the sum of the $j$ largest magnitudes of $v$.
+  idea: >-
+    With $j$ nonzero symbols, it is best to give them the signs of the $j$ largest coordinates. The error is then a
+    parabola in $s$, with its minimum at $S_j/j$.
+xu-tern-facts: >-
+  At an optimum, neither dropping the smallest retained coordinate nor adding the next one increases $S_j^2/j$. These
+  two conditions put $s/2$ strictly between them; orthogonality holds because $s$ is a least-squares fit.
+xu-tern-contraction:
+  setting: >-
+    A contraction has $\norm{v-Q(v)}^2\le c\,\norm v^2$ for all $v$, with $c<1$.
+  idea: >-
+    Scale $v$ so that $\max_jS_j^2/j=1$; its partial sums are then at most those of $w$. Summation by parts and the
+    Cauchy–Schwarz inequality give $\norm v^2\le\norm w^2=G_d$.
+xu-tern-rule: >-
+  The worst vector has one spike, and all other retained entries at the threshold. By convexity the dropped entries are
+  all zero or all at the threshold; an exercise optimises the number retained.
+
+# QCMD and QRDA
+xu-qcmd-mirror: >-
+  At a zero weight, the tentative step and its threshold carry the same factor $\eta/H$. It cancels, and leaves the
+  comparison of $|g|$ with $\lambda$.
+xu-qcmd-frozen: >-
+  While a coordinate is not selected, its sum $z$ stays constant and the threshold $t\lambda$ grows. Eventually one
+  bounded gradient cannot bridge the gap.
+xu-qcmd-late: >-
+  Without a mask, the sum $(t-a)\gamma$ passes $t\lambda$ at $t=a\rho$. With the local mask this delay occurs twice, at
+  the worker and at the server; with the shared mask the sum stays 0 unless one gradient passes the threshold.
+xu-qcmd-bias: >-
+  Each of the two quantizers is unbiased given its input, and the server's mask removes no nonzero entry. Only the
+  workers' masks change the mean.
+xu-qcmd-stuck: >-
+  No entry of a message, or of the mean of the messages, exceeds $\lambda$. Both soft thresholds therefore return zero.
+xu-qcmd-feedback: >-
+  Each residual changes by its input minus its output, so the sum telescopes. A contraction gives
+  $\norm{e_t}\le\sqrt c\,(B+\norm{e_{t-1}})$, and a geometric series bounds the residual.
+
+# Regret
+xu-regret-jensen: >-
+  $F$ is convex, so by Jensen's inequality its value at the average is at most the average of its values.
+xu-regret-lemma-4-1: >-
+  In each coordinate $q_t^2=c_t^2-c_{t-1}^2$, so the term of step $t$ is at most $c_t-c_{t-1}$. The sum telescopes.
+xu-regret-short: >-
+  Convexity and unbiasedness bound the regret by linear terms in $q_t$, and the optimality of each step bounds these by
+  differences of Bregman divergences. They telescope up to the growth of $H_t$; this growth and the remaining sum are
+  both controlled by $S_T$.
+xu-regret-conjugate: >-
+  The supremum separates over coordinates, and its maximiser is a scaled soft threshold. This maximiser is also the
+  gradient, and it is $\eta/H_{t,ii}$-Lipschitz.
+xu-regret-3-2: >-
+  Bound the comparator's linear loss by the conjugate $\psi_T^*(-z_T)$. Then go back one step at a time: monotonicity
+  and smoothness of the conjugate cancel one term of the regret, and leave $\frac\eta2\norm{q_t}_{H_{t-1}^{-1}}^2$.
+xu-regret-lemma-4-2: >-
+  If $\delta\ge G_\infty$, then $\delta+c_{t-1}\ge c_t$ in every coordinate. So the lemma on the sum with $H_t$ applies,
+  with $\delta=0$.
+xu-regret-4-4: >-
+  Start from the bound in terms of the messages. Bound $2\psi_T(x^*)$ by $\delta\norm{x^*}_2^2+\norm{x^*}_\infty^2S_T$,
+  and the sum by $2S_T$.
+xu-regret-bias: >-
+  Unbiasedness is used only in the linearisation. There, $\E_tq_t=f'(x_t)+b_t$ leaves one more inner product, which
+  Hölder's inequality bounds.
+xu-regret-feedback: >-
+  The linearisation gains the terms $\inner{e_t-e_{t-1}}{x_t-x^*}$. Summation by parts moves the differences from the
+  residuals to the iterates.
+xu-regret-3-1: >-
+  Smoothness bounds $f(x_{t+1})$, and Young's inequality separates the noise from the step. The condition on $\eta$ lets
+  the Bregman divergence of the step absorb the quadratic terms.
+xu-regret-variance: >-
+  $H_t$ depends on the noise of step $t$, so replace it by the smaller $H_{t-1}$, which does not. A second moment is
+  then the variance plus the squared mean.
+xu-regret-4-3: >-
+  Start from the regret at the next iterate. Its sum over messages is at most $S_T$, and the Bregman terms are at most
+  $\frac12D_\infty^2\operatorname{tr}H_T$.
+
+# Text classification
+xu-text-rule: >-
+  The zeros lower the mean magnitude until every nonzero entry passes the threshold. The scale is then the mean
+  magnitude of the nonzeros; expand the squared error.
+xu-text-silence: >-
+  At $x=0$ no gradient entry exceeds $\frac12a_{\max}$, and averaging, masking and quantizing do not increase this
+  bound. By induction the soft threshold always returns zero.
+xu-text-savings: >-
+  Replace $32d$ bits by $b$ in one direction or in both. The mask alone takes $d$ bits, so $b>d$, which gives the two
+  limits.
+
+# Convolutional networks
+xu-nets-theorem-scale: >-
+  The positive part and pooling commute with a positive factor, and the next normalisation cancels it. Differentiate
+  $f(\alpha u)=f(u)$ in $u$, and in $\alpha$.
+xu-nets-corollary-no-minimum: >-
+  Shrinking the layer leaves the loss unchanged and strictly reduces the penalty.
+xu-nets-theorem-product: >-
+  By induction. Scaling the iterate by $\alpha$ divides the gradients, the messages and $H_t$ by $\alpha$, so with the
+  new $\eta$ and $\lambda$ the next iterate is scaled by $\alpha$ too.
+
+# The workbench
+workbench-pairs: >-
+  The mean of $N$ independent differences has the variance $\operatorname{Var}(X-Y)/N$. Expand the square.
+
+# Error per bit
+epb-averaging: >-
+  The errors are independent and have mean zero, so the cross terms of the squared sum vanish in expectation.
+epb-bound: >-
+  Centre a Gaussian of variance $\varepsilon$ at every output; by Jensen's inequality this mixture has no larger mean
+  log-likelihood than the true density. For part 2, apply part 1 to $Q/(1+\varepsilon)$, whose error is
+  $\varepsilon/(1+\varepsilon)$.
+epb-unbiased: >-
+  The scale makes the component along $x$ exact, and by symmetry the perpendicular component has mean zero. In high
+  dimension the rotated coordinates are nearly Gaussian, and the law of large numbers gives the error.
+
+# Real gradients
+rg-waterfilling: >-
+  The informations $r_i$ about the coordinates sum to at most $bd$, and each error is at least $\sigma_i^24^{-r_i}$.
+  Minimising the sum with a Lagrange multiplier gives the water level.
+rg-dither: >-
+  The code is $\lfloor z\rfloor$ plus a Bernoulli variable with mean $\varphi$, whose covariance with $U$ is
+  $\varphi(1-\varphi)/2$. Expand the variance of $k-\beta U$.
+rg-step: >-
+  The variances of sampling and quantization add, and averaging divides them by $n$, so
+  $\E\norm{\hat g}^2\le M(v)\norm g^2$. Insert this into the smoothness inequality and optimise $\eta$.
+
+# Which one should I use?
+which-crossing: >-
+  A run takes the time $W+b/B$. Compare the two times and solve for the bandwidth $B$.
+which-once: >-
+  The gradient of the mean of the $f_k$ is $A(x-\bar z)$, which vanishes at $\bar z$.
+which-gather: >-
+  A worker forwards $K-1$ messages of $R$ bits per coordinate. In an all-reduce it sends $2(K-1)/K$ vectors of 16 bits
+  per coordinate; compare the two.
+
+# Add your own
+own-uniform: >-
+  The error is $(\frac12-F)\Delta$, where $F$ is the fractional part of $v+U$. For every $v$, this fractional part is
+  uniform on $[0,1)$.
