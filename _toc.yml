@@ -73,18 +73,88 @@ parts:
   - caption: Library reference
     chapters:
       - file: book/appendix/api
+        sections:
+          - file: book/appendix/api-topics/dqlab-running
+          - file: book/appendix/api-topics/dqlab-extending
       - file: book/appendix/api-quantizers
+        sections:
+          - file: book/appendix/api-topics/quantizers-encoding
+          - file: book/appendix/api-topics/quantizers-errors
+          - file: book/appendix/api-topics/quantizers-floats
+          - file: book/appendix/api-topics/quantizers-grids
+          - file: book/appendix/api-topics/quantizers-rotated
+          - file: book/appendix/api-topics/quantizers-sparse
+          - file: book/appendix/api-topics/quantizers-ternary
       - file: book/appendix/api-compress
       - file: book/appendix/pytorch
       - file: book/appendix/api-lattices
       - file: book/appendix/api-bits
+        sections:
+          - file: book/appendix/api-topics/bits-packing
       - file: book/appendix/api-algorithms
+        sections:
+          - file: book/appendix/api-topics/algorithms-baselines
+          - file: book/appendix/api-topics/algorithms-decentralised
+          - file: book/appendix/api-topics/algorithms-gradient-descent
+          - file: book/appendix/api-topics/algorithms-momentum
+          - file: book/appendix/api-topics/algorithms-proximal
+          - file: book/appendix/api-topics/algorithms-runs
       - file: book/appendix/api-problems
+        sections:
+          - file: book/appendix/api-topics/problems-functions
+          - file: book/appendix/api-topics/problems-oracles
+          - file: book/appendix/api-topics/problems-smooth
+          - file: book/appendix/api-topics/problems-workers
       - file: book/appendix/api-data
       - file: book/appendix/api-networks
+        sections:
+          - file: book/appendix/api-topics/networks-graphs
+          - file: book/appendix/api-topics/clock-links
       - file: book/appendix/api-workbench
+        sections:
+          - file: book/appendix/api-topics/comparison-results
+          - file: book/appendix/api-topics/lab-sweeps
+          - file: book/appendix/api-topics/figures-plots
+          - file: book/appendix/api-topics/explore-controls
       - file: book/appendix/api-theory
+        sections:
+          - file: book/appendix/api-topics/lin-converses
+          - file: book/appendix/api-topics/lin-gradient-descent
+          - file: book/appendix/api-topics/lin-momentum
+          - file: book/appendix/api-topics/lin-momentum-distances
+          - file: book/appendix/api-topics/theory-compressed
       - file: book/appendix/api-theory-mayekar
+        sections:
+          - file: book/appendix/api-topics/mayekar-precision
+          - file: book/appendix/api-topics/mayekar-ratq
+          - file: book/appendix/api-topics/mayekar-simq
       - file: book/appendix/api-theory-reisizadeh
+        sections:
+          - file: book/appendix/api-topics/reisizadeh-convex
+          - file: book/appendix/api-topics/reisizadeh-deadlines
+          - file: book/appendix/api-topics/reisizadeh-nonconvex
       - file: book/appendix/api-theory-xu
+        sections:
+          - file: book/appendix/api-topics/xu-proximal
+          - file: book/appendix/api-topics/xu-regret
+          - file: book/appendix/api-topics/xu-ternary
       - file: book/appendix/api-experiments
+        sections:
+          - file: book/appendix/api-topics/experiments-lin-converses
+          - file: book/appendix/api-topics/experiments-lin-figures
+          - file: book/appendix/api-topics/experiments-lin-lattices
+          - file: book/appendix/api-topics/experiments-mayekar-converses
+          - file: book/appendix/api-topics/experiments-mayekar-optimisation
+          - file: book/appendix/api-topics/experiments-mayekar-quantizers
+          - file: book/appendix/api-topics/experiments-reisizadeh-convex
+          - file: book/appendix/api-topics/experiments-reisizadeh-nonconvex
+          - file: book/appendix/api-topics/experiments-reisizadeh-sweeps
+          - file: book/appendix/api-topics/experiments-reisizadeh-training
+          - file: book/appendix/api-topics/experiments-xu-images
+          - file: book/appendix/api-topics/experiments-xu-regret
+          - file: book/appendix/api-topics/experiments-xu-sparsity
+          - file: book/appendix/api-topics/experiments-xu-text
+          - file: book/appendix/api-topics/experiments-xu-tuning
+          - file: book/appendix/api-topics/coursework-assignments
+          - file: book/appendix/api-topics/coursework-challenge
+          - file: book/appendix/api-topics/planes-drawings

@@ -1,201 +1,190 @@
-"""The reference: ``api`` renders the public names of modules from their docstrings, ``names`` lists some of them for a task.
+"""The directives of the library reference.
 
-Sphinx's own autodoc takes compiled functions and verbs for constants, so this reads the docstrings (numpydoc) itself.
-A module that cannot be imported is left out, never an error.
+- ``{api}`` lists modules. Each gets a summary table of its public names, and the entries that no topic lists.
+- ``{api-entries}``, on a page in ``appendix/api-topics``, lists names whose entries stand there, which keeps pages short.
+- ``{names}`` lists names for a table of links.
+
+Sphinx's autodoc leaves out generic and compiled functions, and cannot parse the docstrings (see `docstrings`).
 """
 
-import importlib
+from __future__ import annotations
+
+import dataclasses
 import inspect
-import re
-from textwrap import dedent
+import sys
+from typing import Any
 
 import names
+from docstrings import Docstring, build_row, build_table
 from docutils import nodes
+from names import Place
+from sphinx import addnodes
+from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
-UNDERLINE = re.compile(r"^-{3,}\s*$")
-INLINE = re.compile(r"(?::func:)?(?:``(.+?)``|`([^`]+?)`)")
 
-
-class API(SphinxDirective):
-    """``{api}`` with a list of modules in its body."""
+class Reference(SphinxDirective):
+    """A directive with one dotted name per line."""
 
     has_content = True
 
-    def run(self):
-        sections = []
-        for name in (line.strip() for line in self.content):
-            if not name:
-                continue
-            try:
-                module = importlib.import_module(name)
-            except ImportError:
-                continue
-            self.note_source(module)
-            sections.append(render_module(module, name))
-            # A page links to a name as {ref}`words <dqlab.algorithms.SGD>`; Sphinx looks labels up in lower case.
-            labels = self.env.get_domain("std").anonlabels
-            for public in names.public(module):
-                labels[f"{name}.{public}".lower()] = self.env.docname, f"{name}.{public}"
-        return sections or [nodes.paragraph(text="Nothing to show yet.")]
+    def read_names(self) -> list[str]:
+        for topic in names.list_topics():  # an entry may move to another page
+            self.env.note_dependency(str(topic))
+        return " ".join(self.content).split()
 
-    def note_source(self, module):
-        try:
-            self.env.note_dependency(inspect.getsourcefile(module))
-        except TypeError:
-            pass
+    def note_source(self, module: str | None) -> None:
+        """Write this page again when the module's file changes."""
+        if file := getattr(sys.modules.get(module or ""), "__file__", None):
+            self.env.note_dependency(file)
 
+    def read_docstring(self, place: Place) -> Docstring:
+        self.note_source(getattr(place.thing, "__module__", None))
+        signature = read_signature(place.thing)
+        return Docstring(inspect.getdoc(place.thing), self.env.docname, signature.parameters if signature else ())
 
-def render_module(module, name):
-    """One section a module: what it is for, and its public names in the order in which they are declared."""
-    section = nodes.section(ids=[name.replace(".", "-")], names=[name])
-    title = nodes.title()
-    title += nodes.literal(text=name)
-    section += title
-    section.extend(render_docstring(module.__doc__))
-    for public in names.public(module):
-        section += render_object(getattr(module, public), f"{name}.{public}")
-    return section
+    def render_row(self, place: Place, label: str) -> nodes.row:
+        """A link to an entry, and the first line of its docstring."""
+        address = place.address(self.env.docname)
+        link = nodes.reference("", "", nodes.literal(text=label), internal=True, refuri=address)
+        return build_row([nodes.paragraph("", "", link), self.read_docstring(place).render_summary()])
 
+    def render_entry(self, place: Place) -> nodes.section:
+        """A name as a section, with its signature and its docstring."""
+        short = place.name.rpartition(".")[2]
+        entry = nodes.section(classes=["dq-api"], ids=[place.name], names=[place.name])
+        entry += nodes.title("", "", nodes.literal(text=short))
+        if signature := signature_of(place.thing):
+            entry += nodes.paragraph("", "", nodes.literal(text=short + signature), classes=["dq-signature"])
+        body = nodes.container("", *self.read_docstring(place).render(), classes=["dq-docstring"])
+        if chapters := names.users().get(place.name):
+            body += self.render_chapters(chapters)
+        entry += body
+        # A page links to a name as {ref}`words <dqlab.algorithms.SGD>`; Sphinx looks labels up in lower case.
+        self.env.domaindata["std"]["anonlabels"][place.name.lower()] = self.env.docname, place.name
+        return entry
 
-def render_object(thing, name):
-    """A name as an entry of the page's contents, its signature and its docstring."""
-    short = name.rpartition(".")[2]
-    box = nodes.section(classes=["dq-api"], ids=[name], names=[name])
-    title = nodes.title()
-    title += nodes.literal(text=short)
-    box += title
-    if signature := signature_of(thing):
-        line = nodes.paragraph(classes=["dq-signature"])
-        line += nodes.literal(text=short + signature)
-        box += line
-    body = nodes.container(classes=["dq-docstring"])
-    body.extend(render_docstring(inspect.getdoc(thing)))
-    if chapters := names.users().get(name):
-        body += used_in(chapters)
-    box += body
-    return box
+    def render_chapters(self, chapters: list[str]) -> nodes.paragraph:
+        """Links to the chapters that use a name; where there are many, to the first ones."""
+        line = nodes.paragraph("", "", nodes.strong(text="Chapters:"), nodes.Text(" "), classes=["dq-used"])
+        for at, chapter in enumerate(chapters[:4]):
+            line += [nodes.Text(", ")] * bool(at)
+            line += link_page(f"book/{chapter}", self.env.docname)
+        if len(chapters) > 4:
+            line += nodes.Text(f" and {len(chapters) - 4} more")
+        return line
 
 
-def used_in(chapters):
-    """Links to the chapters that use a name; where there are many, to the first ones."""
-    line = nodes.paragraph("", "", nodes.strong(text="Chapters:"), nodes.Text(" "), classes=["dq-used"])
-    for at, chapter in enumerate(chapters[:4]):
-        line += [nodes.Text(", ")] * bool(at)
-        line += nodes.reference("", names.title(chapter), internal=True, refuri=f"../{chapter}.html")
-    if len(chapters) > 4:
-        line += nodes.Text(f" and {len(chapters) - 4} more")
-    return line
+class Modules(Reference):
+    """``{api}``: a section for each module."""
 
+    def run(self) -> list[nodes.Node]:
+        return [self.render_module(name) for name in self.read_names()]
 
-class Names(SphinxDirective):
-    """``{names}`` with full names in its body: a table of links, each with what it does."""
+    def render_module(self, name: str) -> nodes.section:
+        if names.modules().get(name) != self.env.docname:
+            raise self.error(f"{name} must be listed once, on a page of book/appendix")
+        self.note_source(name)
+        here = self.env.docname
+        places = [place for full, place in names.places().items() if full.rpartition(".")[0] == name]
+        section = nodes.section(ids=[name.replace(".", "-")], names=[name])
+        section += nodes.title("", "", nodes.literal(text=name))
+        section.extend(Docstring(sys.modules[name].__doc__, here).render())
+        pages = sorted({place.page for place in places}, key=lambda page: (page == here, page))
+        for page in pages:
+            if page != here or len(pages) > 1:
+                heading = nodes.Text("On this page") if page == here else link_page(page, here)
+                section += nodes.paragraph("", "", heading, classes=["dq-topic"])
+            section += self.render_summary([place for place in places if place.page == page])
+        section.extend(self.render_entry(place) for place in places if place.page == here)
+        return section
 
-    has_content = True
-
-    def run(self):
+    def render_summary(self, places: list[Place]) -> nodes.table:
         body = nodes.tbody()
-        for name in filter(None, map(str.strip, self.content)):
+        for place in places:
+            row = self.render_row(place, place.name.rpartition(".")[2])
+            if place.page != self.env.docname:
+                row["ids"] = [place.name]  # module-page.html#name is an address of every name, wherever its entry is
+            body += row
+        return build_table([30, 70], [body], ["dq-names", "dq-summary", "colwidths-given"])
+
+
+class Entries(Reference):
+    """``{api-entries}``: the entries of a topic, below a link to the modules that they belong to."""
+
+    def run(self) -> list[nodes.Node]:
+        listed = self.read_names()
+        line = nodes.paragraph(text="Import these names from ")
+        for at, module in enumerate(dict.fromkeys(name.rpartition(".")[0] for name in listed)):
+            address = Place(names.modules()[module], module.replace(".", "-"), None).address(self.env.docname)
+            line += [nodes.Text(" or ")] * bool(at)
+            line += nodes.reference("", "", nodes.literal(text=module), internal=True, refuri=address)
+        line += nodes.Text(".")
+        return [line, *(self.render_entry(names.places()[name]) for name in listed)]
+
+
+class Names(Reference):
+    """``{names}``: a table of links, each with what it does."""
+
+    def run(self) -> list[nodes.Node]:
+        body = nodes.tbody()
+        for name in self.read_names():
             if name not in names.places():
                 raise self.error(f"the reference does not explain {name}")
-            place = names.places()[name]
-            code = nodes.literal(text=name.replace("dqlab.", "dq.", 1))
-            link = nodes.paragraph("", "", nodes.reference("", "", code, internal=True, refuri=place.address))
-            words = " ".join((inspect.getdoc(place.thing) or "").split("\n\n")[0].split())
-            body += nodes.row("", nodes.entry("", link), nodes.entry("", nodes.paragraph("", "", *inline(words))))
-        columns = [nodes.colspec(colwidth=width) for width in (40, 60)]
-        return [nodes.table("", nodes.tgroup("", *columns, body, cols=2), classes=["dq-names"])]
+            body += self.render_row(names.places()[name], name.replace("dqlab.", "dq.", 1))
+        return [build_table([40, 60], [body], ["dq-names"])]
 
 
-def signature_of(thing):
-    """The signature as text, without annotations: the docstring names the types."""
+def link_page(page: str, origin: str) -> addnodes.pending_xref:
+    """A link that Sphinx labels with the page's title."""
+    target = {"refdomain": "std", "reftype": "doc", "reftarget": f"/{page}", "refdoc": origin}
+    return addnodes.pending_xref("", nodes.inline(text=page), refexplicit=False, refwarn=True, **target)
+
+
+def read_signature(thing: Any) -> inspect.Signature | None:
     source = thing if inspect.isfunction(thing) else getattr(thing, "py_func", thing)
     try:
         if inspect.isclass(source) and source.__new__ is not object.__new__:
             signature = inspect.signature(source.__new__)
-            signature = signature.replace(parameters=list(signature.parameters.values())[1:])
-        else:
-            signature = inspect.signature(source)
+            return signature.replace(parameters=list(signature.parameters.values())[1:])
+        return inspect.signature(source)
     except (TypeError, ValueError):
+        return None
+
+
+class Source(str):
+    """Text that a signature shows without quotes."""
+
+    __repr__ = str.__str__
+
+
+def format_default(value: Any) -> Source:
+    """A default as one would type it: ``np.float64`` and not ``<class 'numpy.float64'>``."""
+    if callable(value) and hasattr(value, "__name__") and value.__name__.isidentifier():
+        return Source("np." * (getattr(value, "__module__", "") == "numpy") + value.__name__)
+    return Source("..." if repr(value).startswith("<") else repr(value))
+
+
+def signature_of(thing: Any) -> str:
+    """The signature as text, without annotations: the docstring names the types."""
+    if (signature := read_signature(thing)) is None:
         return ""
-    bare = [p.replace(annotation=inspect.Parameter.empty) for p in signature.parameters.values()]
-    text = str(signature.replace(parameters=bare, return_annotation=inspect.Signature.empty))
-    return re.sub(r"<[^<>]*? at 0x[0-9a-f]+>", "...", text)
+    fields = dataclasses.fields(thing) if dataclasses.is_dataclass(thing) else ()
+    factories = {one.name: one.default_factory() for one in fields if one.default_factory is not dataclasses.MISSING}
+    bare = []
+    for one in signature.parameters.values():
+        default = one.empty if one.default is one.empty else format_default(factories.get(one.name, one.default))
+        bare.append(one.replace(annotation=one.empty, default=default))
+    return str(signature.replace(parameters=bare, return_annotation=signature.empty))
 
 
-def render_docstring(text):
-    """Nodes for a numpydoc docstring."""
-    lines = dedent(text or "").strip().splitlines()
-    heads = [i for i in range(len(lines) - 1) if lines[i].strip() and UNDERLINE.match(lines[i + 1].strip())]
-    yield from render_blocks(lines[: heads[0]] if heads else lines)
-    for start, end in zip(heads, [*heads[1:], len(lines)]):
-        head, body = lines[start].strip(), lines[start + 2 : end]
-        yield nodes.paragraph("", "", nodes.strong(text=head), classes=["dq-head"])
-        yield from render_fields(body) if head in FIELDS else render_blocks(body)
+def import_modules(app: Sphinx) -> None:
+    """Fail if a module cannot be imported, also in a build that does not read its page again."""
+    names.places()
 
 
-FIELDS = {"Parameters", "Returns", "Yields", "Raises", "Warns", "Attributes", "Other Parameters"}
-
-
-def render_fields(lines):
-    """``name : type`` lines with indented explanations, as a definition list."""
-    items = nodes.definition_list()
-    term, body = None, []
-    for line in [*lines, "."]:
-        if line.strip() and not line.startswith(" "):
-            if term is not None:
-                definition = nodes.definition("", *render_blocks(dedent("\n".join(body)).splitlines()))
-                items += nodes.definition_list_item("", nodes.term("", "", *inline(term, code=True)), definition)
-            term, body = line.strip(), []
-        else:
-            body.append(line)
-    return [items] if len(items) else []
-
-
-def render_blocks(lines):
-    """Paragraphs and lists, with doctests and indented text as literal blocks."""
-    for block in re.split(r"\n\s*\n", "\n".join(lines).strip("\n")):
-        if not block.strip():
-            continue
-        if block.lstrip().startswith(">>>") or all(line.startswith("    ") for line in block.splitlines()):
-            literal = nodes.literal_block(text=dedent(block), rawsource=dedent(block))
-            literal["language"] = "pycon" if ">>>" in block else "text"
-            yield literal
-        elif block.startswith("- "):
-            items = re.split(r"^- ", block, flags=re.MULTILINE)[1:]
-            yield nodes.bullet_list("", *(nodes.list_item("", words(item)) for item in items))
-        else:
-            yield words(block)
-
-
-def words(block):
-    """A paragraph. The two colons that announce a block of code are one on the page."""
-    return nodes.paragraph("", "", *inline(re.sub("::$", ":", " ".join(block.split()))))
-
-
-def inline(text, code=False):
-    """Text with its back-quoted parts as code; a field's name too."""
-    if code:
-        name, colon, kind = text.partition(" : ")
-        return [nodes.literal(text=name)] + ([nodes.Text(" : "), *inline(kind)] if colon else [])
-    parts, last = [], 0
-    for match in INLINE.finditer(text):
-        parts += [nodes.Text(text[last : match.start()]), linked(match.group(1) or match.group(2))]
-        last = match.end()
-    return [part for part in [*parts, nodes.Text(text[last:])] if part.astext()]
-
-
-def linked(code):
-    """Code; where it names something that the reference explains, a link to it."""
-    literal = nodes.literal(text=code)
-    place = names.places().get(code)
-    if place is None and re.fullmatch(r"[^\WA-Z_]*[A-Z_]\w*|[a-z]\w*\.\w+", code):  # `rate` and `points` are arguments
-        place = names.by_short_name().get(code.rpartition(".")[2])
-    if place is None:
-        return literal
-    return nodes.reference("", "", literal, internal=True, refuri=place.address)
-
-
-def setup(app):
-    app.add_directive("api", API)
+def setup(app: Sphinx) -> None:
+    app.add_directive("api", Modules)
+    app.add_directive("api-entries", Entries)
     app.add_directive("names", Names)
+    app.connect("builder-inited", import_modules)

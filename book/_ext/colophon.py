@@ -46,14 +46,14 @@ def made_by(file: Path) -> str:
     return ", ".join(parts) + (f"; {machine}" if machine else "") + (f"; seeds: {drawn}" if drawn else "")
 
 
-def functions(path: Path) -> nodes.paragraph:
+def functions(path: Path, docname: str) -> nodes.paragraph:
     """Links to what a chapter uses of the library; what draws its pictures is left out."""
     line = nodes.paragraph("", "", nodes.strong(text="In the reference:"), nodes.Text(" "), classes=["dq-made"])
     places = [names.places()[name] for name in names.used_in(path) if name.split(".")[1] in SUBJECTS]
     for at, place in enumerate(places[:MOST]):
         line += [nodes.Text(", ")] * bool(at)
         code = nodes.literal(text=place.name.rpartition(".")[2])
-        line += nodes.reference("", "", code, internal=True, refuri=f"../appendix/{place.address}")
+        line += nodes.reference("", "", code, internal=True, refuri=place.address(docname))
     return line
 
 
@@ -62,7 +62,9 @@ def add_end(app: Sphinx, doctree: nodes.document) -> None:
     outputs = Path(app.env.metadata[app.env.docname].get("outputs", ""))
     page = next(iter(doctree.findall(nodes.section)), None)
     if page is not None and outputs.is_file():
-        page += functions(Path(app.env.doc2path(app.env.docname)))
+        page += functions(Path(app.env.doc2path(app.env.docname)), app.env.docname)
+        for topic in names.list_topics():  # an entry may move to another page
+            app.env.note_dependency(str(topic))
         page += nodes.paragraph("", f"Made with {made_by(outputs)}.", classes=["dq-made"])
 
 

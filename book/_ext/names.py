@@ -13,28 +13,30 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any, NamedTuple
 
+from sphinx.errors import ExtensionError
+from sphinx.util.osutil import relative_uri
+
 ROOT = Path(__file__).resolve().parents[2]
-BLOCK = re.compile(r"^```\{api\}\n(.*?)^```", re.DOTALL | re.MULTILINE)
+TOPICS = "api-topics"  # the folder, in the appendix, of the pages that hold the entries of large modules
 
 
 class Place(NamedTuple):
-    """A name's entry: its page in the appendix, its full name there, and the thing itself."""
+    """A name's entry: its page, as Sphinx calls it, its full name there, and the thing itself."""
 
     page: str
     name: str
     thing: Any
 
-    @property
-    def address(self) -> str:
-        """From another page of the appendix."""
-        return f"{self.page}.html#{self.name}"
+    def address(self, origin: str) -> str:
+        """The link to it from the page `origin`."""
+        return f"{relative_uri(f'{origin}.html', f'{self.page}.html')}#{self.name}"
 
 
 def public(module: ModuleType) -> Iterator[str]:
     """``__all__``, or the functions that a module defines and the classes that it shows; never a module."""
     listed = getattr(module, "__all__", None)
     for name in listed or [one for one in vars(module) if not one.startswith("_")]:
-        thing = getattr(module, name, None)
+        thing = getattr(module, name)
         if name in getattr(module, "_RELEASED", ()) or inspect.ismodule(thing) or not callable(thing):
             continue
         home = getattr(thing, "__module__", None) or ""
@@ -42,23 +44,43 @@ def public(module: ModuleType) -> Iterator[str]:
             yield name
 
 
-def modules(page: Path) -> list[str]:
-    """The modules that a page of the reference explains."""
-    return [line.strip() for block in BLOCK.findall(page.read_text(encoding="utf-8")) for line in block.splitlines()]
+def list_topics() -> list[Path]:
+    return sorted((ROOT / "book" / "appendix" / TOPICS).glob("*.md"))
+
+
+def read_directives(directive: str, files: list[Path]) -> Iterator[tuple[str, str]]:
+    """Yield (page, name) for every name in the body of this directive."""
+    block = re.compile(rf"^```\{{{directive}\}}\n(.*?)^```", re.DOTALL | re.MULTILINE)
+    for file in files:
+        page = file.relative_to(ROOT).with_suffix("").as_posix()
+        for body in block.findall(file.read_text(encoding="utf-8")):
+            yield from ((page, name) for name in body.split())
+
+
+@functools.cache
+def modules() -> dict[str, str]:
+    """The page of every module in the reference."""
+    files = sorted((ROOT / "book" / "appendix").glob("*.md"))
+    return {name: page for page, name in read_directives("api", files)}
 
 
 @functools.cache
 def places() -> dict[str, Place]:
-    """Every public name, by its full name."""
+    """Every public name, by its full name. Its entry is on its module's page, unless a topic lists it."""
     found = {}
-    for page in sorted((ROOT / "book" / "appendix").glob("api*.md")):
-        for name in modules(page):
-            try:
-                module = importlib.import_module(name)
-            except ImportError:  # an extra that is not installed here
-                continue
-            for one in public(module):
-                found[f"{name}.{one}"] = Place(page.stem, f"{name}.{one}", getattr(module, one))
+    for name, page in modules().items():
+        try:
+            module = importlib.import_module(name)
+            things = {f"{name}.{one}": getattr(module, one) for one in public(module)}
+        except Exception as error:
+            raise ExtensionError(f"{page}.md lists {name}, which cannot be imported", error) from error
+        found |= {full: Place(page, full, thing) for full, thing in things.items()}
+    for page, name in read_directives("api-entries", list_topics()):
+        if name not in found:
+            raise ExtensionError(f"{page}.md lists {name}, which is not a public name of a module in the reference")
+        if TOPICS in found[name].page:
+            raise ExtensionError(f"{page}.md lists {name}, which {found[name].page}.md lists already")
+        found[name] = found[name]._replace(page=page)
     return found
 
 
@@ -124,10 +146,3 @@ def users() -> dict[str, list[str]]:
         for name in used_in(path) if path.is_file() else ():
             found.setdefault(name, []).append(file.removeprefix("book/"))
     return found
-
-
-@functools.cache
-def title(chapter: str) -> str:
-    """A chapter's title, without its formulas' marks."""
-    first = json.loads((ROOT / "book" / f"{chapter}.ipynb").read_text(encoding="utf-8"))["cells"][0]["source"]
-    return re.search(r"^# (.+)$", "".join(first), flags=re.MULTILINE)[1].strip()  # type: ignore[index]

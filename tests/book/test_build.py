@@ -244,5 +244,6 @@ def test_reference_lists_verbs_classes_and_compiled_functions():
     assert {"encode", "decode", "quantize", "UniformScalar"} <= set(names.public(quantizers))
     assert api.signature_of(quantizers.UniformScalar) == "(levels, dim)"
     assert api.signature_of(quantizers.encode).startswith("(quantizer, u, scale=1.0")
-    text = "\n".join(node.astext() for node in api.render_docstring(inspect.getdoc(quantizers.UniformScalar)))
+    docstring = api.Docstring(inspect.getdoc(quantizers.UniformScalar), "page")
+    text = "\n".join(node.astext() for node in docstring.render())
     assert "Parameters" in text and "levels" in text

@@ -35,7 +35,8 @@ ARGUMENTS = [
 def chapters():
     """Every page of the table of contents, as a path below the site's root."""
     toc = yaml.safe_load((ROOT / "_toc.yml").read_text(encoding="utf8"))
-    files = [toc["root"]] + [chapter["file"] for part in toc["parts"] for chapter in part["chapters"]]
+    listed = [chapter for part in toc["parts"] for chapter in part["chapters"]]
+    files = [toc["root"]] + [page["file"] for chapter in listed for page in [chapter, *chapter.get("sections", [])]]
     return [f"{file}.html" for file in files]
 
 
@@ -49,6 +50,7 @@ ONE_OF_EACH_KIND = [
     "book/coursework/warm-up.html",
     "book/coursework/student-guide.html",
     "book/appendix/api-bits.html",
+    "book/appendix/api-topics/reisizadeh-nonconvex.html",
     "book/appendix/claims.html",
     "book/appendix/cheat-sheet.html",
     "search.html",

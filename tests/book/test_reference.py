@@ -1,0 +1,99 @@
+"""The library reference: its directives in a Sphinx build of a small library, and the signatures of dqlab."""
+
+import os
+import subprocess
+import sys
+
+import api
+import names
+import pytest
+from bs4 import BeautifulSoup
+
+from dqlab import algorithms, comparison, quantizers
+from tests.conftest import ROOT
+
+FILES = {
+    "conf.py": "import names, pathlib\nnames.ROOT = pathlib.Path.cwd()\nextensions = ['myst_parser', 'api']\n",
+    "_toc.yml": "parts: []\n",
+    "index.md": "# Book\n\n{ref}`words <toy.halve>`\n\n"
+    "```{toctree}\nbook/appendix/api\nbook/appendix/api-topics/halves\n```\n",
+    "book/appendix/api.md": "# Reference\n\n```{api}\ntoy\n```\n",
+    "book/appendix/api-topics/halves.md": "# Halves\n\n```{api-entries}\ntoy.halve\n```\n",
+    "toy.py": 'import helper\n\ndef halve(x):\n    """Half of it.\n\n    See `toy.double`."""\n\n'
+    'def double(x):\n    """Twice as much."""\n',
+    "helper.py": "",
+}
+
+
+@pytest.fixture
+def project(tmp_path):
+    for name, text in FILES.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text, encoding="utf8")
+    return tmp_path
+
+
+def build(project):
+    """Run Sphinx without -W, as for a draft of the book."""
+    environment = {**os.environ, "PYTHONPATH": os.pathsep.join([str(project), str(ROOT / "book" / "_ext")])}
+    command = [sys.executable, "-B", "-m", "sphinx", "-q", ".", "out"]
+    return subprocess.run(command, cwd=project, env=environment, capture_output=True, text=True)
+
+
+def read(project, page):
+    return BeautifulSoup((project / "out" / f"{page}.html").read_text(encoding="utf8"), "html.parser")
+
+
+def test_every_name_has_a_row_and_one_entry_and_a_broken_import_fails_the_next_build(project):
+    done = build(project)
+    assert (done.returncode, done.stderr) == (0, "")
+    module, topic = read(project, "book/appendix/api"), read(project, "book/appendix/api-topics/halves")
+    rows = [(row.a["href"], row.select("td")[1].text) for row in module.select(".dq-summary tr")]
+    assert rows == [("api-topics/halves.html#toy.halve", "Half of it."), ("#toy.double", "Twice as much.")]
+    assert [module.find(id=name).name for name in ("toy.halve", "toy.double")] == ["tr", "section"]
+    assert topic.find(id="toy.halve").select_one(".dq-docstring a")["href"] == "../api.html#toy.double"
+    assert read(project, "index").find("a", string="words")["href"] == "book/appendix/api-topics/halves.html#toy.halve"
+
+    (project / "helper.py").write_text("import a_missing_package\n", encoding="utf8")  # no page depends on this file
+    done = build(project)
+    assert done.returncode != 0
+    assert "api.md lists toy, which cannot be imported" in done.stderr and "a_missing_package" in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "message"),
+    [
+        ("book/appendix/api.md", "# Reference\n\n```{api}\ntoy\ntoys\n```\n", "lists toys, which cannot be imported"),
+        ("toy.py", "__all__ = ['halve']\n", "lists toy, which cannot be imported"),
+        ("toy.py", "def double(x): pass\n", "lists toy.halve, which is not a public name"),
+        ("book/appendix/api-topics/more.md", "```{api-entries}\ntoy.halve\n```\n", "halves.md lists already"),
+    ],
+)
+def test_a_wrong_name_fails_the_build(project, file, text, message):
+    (project / file).write_text(text, encoding="utf8")
+    done = build(project)
+    assert done.returncode != 0 and message in done.stderr
+
+
+def test_the_reference_needs_no_extra_but_that_of_the_book():
+    """A module that cannot be imported fails `make book`, which does not install these."""
+    code = """
+import sys
+class Absent:
+    def find_spec(self, name, path, target=None):
+        if name in ("torch", "jax", "dask", "distributed", "otter", "pytest"):
+            raise ModuleNotFoundError(name, name=name)
+sys.meta_path.insert(0, Absent())
+sys.path.insert(0, "book/_ext")
+import names
+print(names.places()["dqlab.torch.hook"].page)
+"""
+    done = subprocess.run([sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True)
+    assert done.stdout == "book/appendix/pytorch\n", done.stderr
+
+
+def test_defaults_are_shown_as_they_are_typed():
+    assert api.signature_of(quantizers.decode_selected) == "(quantizer, codes, dtype=np.float64)"
+    assert "method=tmm," in api.signature_of(algorithms.dq_momentum)
+    assert "multipliers={}," in api.signature_of(comparison.Comparison)
+    assert [name for name, place in names.places().items() if "<" in api.signature_of(place.thing)] == []

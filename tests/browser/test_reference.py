@@ -1,0 +1,45 @@
+"""The pages of the library reference are short, and every public name can be found on them."""
+
+import names
+import pytest
+from bs4 import BeautifulSoup
+
+from .book import HTML, PAGES
+
+pytestmark = pytest.mark.browser
+
+REFERENCE = [path for path in PAGES if path.startswith(("book/appendix/api", "book/appendix/pytorch"))]
+desk = pytest.mark.parametrize("view", [(path, 1300, "light") for path in REFERENCE], indirect=True, ids=REFERENCE)
+
+
+@desk
+def test_a_page_of_the_reference_is_short(view):
+    height = view.evaluate("() => document.documentElement.scrollHeight")
+    assert height < 15_000, "move entries to a page in book/appendix/api-topics, and add that page to _toc.yml"
+
+
+def test_every_public_name_has_an_entry_and_a_row_on_the_page_of_its_module(visitor):
+    pages = {path: BeautifulSoup((HTML / path).read_text(encoding="utf8"), "html.parser") for path in REFERENCE}
+    entries = [(path, entry["id"]) for path, page in pages.items() for entry in page.select("section.dq-api")]
+    assert sorted(entries) == sorted((f"{place.page}.html", name) for name, place in names.places().items())
+    rows = [
+        (path, a["href"].split("#")[1])
+        for path, page in pages.items()
+        for a in page.select(".dq-summary td:first-child a")
+    ]
+    assert sorted(rows) == sorted((f"{names.modules()[name.rpartition('.')[0]]}.html", name) for name in names.places())
+
+
+def test_the_address_of_a_name_on_the_page_of_its_module_leads_to_its_entry(visitor):
+    with visitor.page("book/appendix/api-quantizers.html#dqlab.quantizers.AGUQ") as page:
+        page.locator("tr:target a").first.click()
+        page.wait_for_url("**/api-topics/*")
+        assert "AGUQ(bound" in page.locator("section:target .dq-signature").inner_text()
+        page.locator("section:target mjx-msup").first.wait_for()
+        assert "**" not in page.locator("section:target dl").first.inner_text()
+
+
+def test_search_finds_the_entry_of_a_name(visitor):
+    with visitor.page("search.html?q=decode_selected") as page:
+        link = page.locator("#search-results ul.search li a").first.get_attribute("href")
+        assert "/api-topics/" in link and link.endswith("#dqlab.quantizers.decode_selected")
