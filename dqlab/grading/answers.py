@@ -3,12 +3,18 @@
 import os
 import re
 import urllib.parse
+from collections.abc import Sequence
+from typing import Any
 
 from . import files, pictures
+from .autograder import Question
+from .notebooks import Cell
 
 LONGEST, MOST = 100_000, 200
 """Characters of one cell and cells of one answer that are shown; what is beyond is in the notebook, and the page says so."""
 DATA = re.compile(r"[A-Za-z0-9+/=]{2000,}")
+PLACEHOLDER = "_Type your answer here, replacing this text._"
+CHECK = re.compile(r"^grader\.check\([^()\n]*\)", re.MULTILINE)
 
 
 def find(cells, questions, beside=None):
@@ -27,7 +33,8 @@ def find(cells, questions, beside=None):
     Returns
     -------
     dict
-        For each manual question a list of {"kind": "markdown" or "code", "source": text, "pictures": addresses}: the cells between the question's text and
+        For each manual question a list of {"kind": "markdown", "raw" or "code", "source": text, "pictures": addresses}:
+        the cells between the question's text and
         the next question's. Empty where the question cannot be found any more. ``picture-1`` in a text is the first of its pictures.
 
     Examples
@@ -54,7 +61,7 @@ def find(cells, questions, beside=None):
             ]
         else:
             given = [cell for cell in cells if cell.id.startswith(f"{question.name}-answer")]
-        kept = [cell for cell in given if cell.kind != "raw" and (_said(cell.source) or cell.pictures)]
+        kept = [cell for cell in given if not is_blank(cell)]
         found[question.name] = [_shown(cell, beside or {}, left) for cell in kept[:MOST]]
         if len(kept) > MOST:
             found[question.name].append(_note(f"{len(kept) - MOST} more cells are in the notebook."))
@@ -70,6 +77,19 @@ def _added(cell, prompt):
         known = [place for place, line in enumerate(lines) if line.strip() in asked]
         lines = lines[known[-1] + 1 :] if known else []
     return cell._replace(source="\n".join(line for line in lines if line.strip() not in asked).strip())
+
+
+def prepare_cell(cell: Cell) -> dict[str, Any]:
+    """A cell in the form that ``find`` gives, cut if it is long.
+
+    Examples
+    --------
+    >>> from dqlab.grading import answers
+    >>> from dqlab.grading.notebooks import Cell
+    >>> answers.prepare_cell(Cell("code", "x = 1"))
+    {'kind': 'code', 'source': 'x = 1', 'pictures': []}
+    """
+    return _shown(cell, {}, {})
 
 
 def _shown(cell, beside, left):
@@ -185,8 +205,34 @@ def _unmarked(text):
     return re.sub(r"(?<![ \t])[ \t]*\([^()\n]*\)", "", text).strip()
 
 
-def _said(source):
-    """Whether an answer says anything."""
+def is_blank(cell: Cell) -> bool:
+    """Whether a cell holds nothing but placeholders, HTML comments and calls of ``grader.check``.
+
+    Examples
+    --------
+    >>> from dqlab.grading import answers
+    >>> from dqlab.grading.notebooks import Cell
+    >>> [answers.is_blank(Cell("markdown", answers.PLACEHOLDER + more)) for more in ("", " Because.")]
+    [True, False]
+    """
     # An unclosed comment stays; matching it too keeps the scan linear.
-    text = re.sub(r"<!--.*?-->|(<!--.*)", r"\1", source, flags=re.DOTALL).strip()
-    return text not in ("", "...") and not text.startswith(("_Type your answer here", "grader.check("))
+    text = re.sub(r"<!--.*?-->|(<!--.*)", r"\1", cell.source, flags=re.DOTALL)
+    return not cell.pictures and CHECK.sub("", text.replace(PLACEHOLDER, "")).strip() in ("", "...")
+
+
+def find_mentions(text: str, questions: Sequence[Question]) -> set[str]:
+    """The names of the questions that a text mentions, as "question 4", "Q4" or "4b". "Question 4" includes 4b.
+
+    Examples
+    --------
+    >>> from dqlab.grading import answers
+    >>> from dqlab.grading.autograder import Question
+    >>> questions = [Question(name, 1, True, False, (), "", "") for name in ("q1", "q2d", "q4", "q5b")]
+    >>> sorted(answers.find_mentions("As in question 4 and in 5b, 1 is below $2d$.", questions))
+    ['q4', 'q5b']
+    """
+    words = re.sub(r"\$[^$]*\$", " ", text.casefold().replace("$$", "$"))
+    pattern = r"\b(?:q|questions?|exercise|problem)[ ._-]{0,3}(\d+[a-z]?)\b|\b(\d{1,3}[a-z])\b"
+    named = {f"q{one or other}" for one, other in re.findall(pattern, words)}
+    named |= {name[:-1] for name in named if name[-1].isalpha() and name[:-1] in {one.name for one in questions}}
+    return {one.name for one in questions if named & {one.name, re.sub(r"(?<=\d)[a-z]$", "", one.name)}}

@@ -109,7 +109,7 @@ def merge(path: Path | str, grades: list[Grade]) -> tuple[list[Grade], list[str]
     Parameters
     ----------
     path : path-like
-        The table, saved by any spreadsheet. Points for a question with tests replace what the tests gave.
+        The table, saved by any spreadsheet. Points replace what the tests gave, and the 0 of an unanswered question.
     grades : list of Grade
 
     Returns
@@ -125,14 +125,17 @@ def merge(path: Path | str, grades: list[Grade]) -> tuple[list[Grade], list[str]
     """
     path = Path(path)
     given: dict[tuple[str, ...], tuple[float, str]] = {}
+    begun = set()
     table, known, complaints = _read(path), _Known(grades), []
     if table and table.said:
         print(table.said, file=sys.stderr)
     for row in table.rows if table else []:
         student, question, points, comment = row.cells
+        student, question = key = known.find(student, question)
+        if points or comment or row.wrong:
+            begun.add(key)
         if not points and not row.wrong:
             continue
-        student, question = key = known.find(student, question)
         why = row.wrong or _wrong(student, question, points, known.marks)
         if not why and key in given:
             why = f"{student} has points for {question} already"
@@ -140,7 +143,7 @@ def merge(path: Path | str, grades: list[Grade]) -> tuple[list[Grade], list[str]
             complaints.append(f"{path.name}, line {row.line}: {why}")
         else:
             given[key] = (_number(points), comment)
-    return [_with(grade, given) for grade in grades], complaints
+    return [_with(grade, given, begun) for grade in grades], complaints
 
 
 def _number(text: str) -> float:
@@ -166,10 +169,12 @@ def _wrong(student: str, question: str, points: str, known: dict[str, dict[str, 
     return ""
 
 
-def _with(grade: Grade, given: dict[tuple[str, ...], tuple[float, str]]) -> Grade:
+def _with(grade: Grade, given: dict[tuple[str, ...], tuple[float, str]], begun: set[tuple[str, ...]]) -> Grade:
     marks = []
     for mark in grade.marks:
         keys = [(plain(student), mark.question) for student in (grade.student, grade.partner_of) if student]
+        if mark.unanswered and begun.intersection(keys):  # also a mistyped entry takes back the automatic 0
+            mark = mark._replace(points=None, unanswered=False)
         points, comment = next((given[key] for key in keys if key in given), (mark.points, ""))
         if comment.startswith("withheld: the tests gave"):
             comment = ""

@@ -15,12 +15,14 @@ from nbformat.v4 import new_code_cell
 from otter.execute.preprocessor import GradingPreprocessor
 from traitlets import Integer
 
-from . import guard, sandbox
+from . import guard, outputs, sandbox
 
 GRACE = 4.0  # seconds between asking a cell to stop and ending its process
 ATTEMPTS = 5
 STARTUP = 120.0  # seconds for imports and for the grader's own cells, which do not count against the student
 LOOK = 0.5  # seconds between two looks at a cell that runs
+FIGURES_ON = '__import__("os").environ["MPLBACKEND"] = "module://dqlab.grading.figure_backend"'
+FIGURES_OFF = '__import__("os").environ["DQLAB_TESTING"] = "1"'
 
 
 class Record:
@@ -34,7 +36,7 @@ class Record:
         self.used = self.used_before = self.waited = 0.0
         self.results_path = None
         self.left_out, self.too_long, self.lost_questions, self.errors, self.remarks = {}, {}, {}, [], []
-        self.fingerprints = {}
+        self.fingerprints, self.outputs, self.displayed = {}, {}, 0
         self.gave_up = False
 
     def begin(self):
@@ -42,7 +44,24 @@ class Record:
         self.errors, self.fingerprints = [text for text in self.errors if "was left out" in text], {}
         self.used_before, self.used, self.waited = self.used_before + self.used, 0.0, 0.0
         self.left_out |= self.too_long  # once is enough
+        self.outputs, self.displayed = {}, 0
         self.errors += [text for text in self.too_long.values() if text.startswith("cell")]
+
+    def add_output(self, number, kind, content):
+        """Record a cell's output, until the whole notebook has displayed several times the limit of one cell."""
+        self.displayed += len(str(content))
+        if self.displayed <= 4 * self.limits.output:
+            outputs.add_message(self.outputs.setdefault(str(number), []), kind, content)
+        else:
+            self.outputs.setdefault(str(number), [outputs.build_text(outputs.CUT.strip())])
+
+    def collect_outputs(self):
+        """The outputs by cell number, each followed by the reason why the cell stopped or was not run."""
+        collected = dict(self.outputs)
+        for error in self.errors:
+            number = error.split()[1]
+            collected[number] = [*collected.get(number, []), outputs.build_text(error, "error")]
+        return collected
 
     def remark(self, text):
         if text not in self.remarks:
@@ -85,13 +104,13 @@ class GradingCells(_Bound, GradingPreprocessor):
         record.results_path = self.results_path
         super().add_init_and_export_cells(nb)
         setup = nb.cells[0].source.splitlines()  # it would send otter's log to a server that does not exist
-        nb.cells[0].source = "\n".join(line for line in setup if "logg" not in line)
+        nb.cells[0].source = "\n".join([FIGURES_ON, *(line for line in setup if "logg" not in line)])
         first = next((i for i, cell in enumerate(nb.cells) if "dqlab" in cell.metadata), len(nb.cells) - 1)
         export = nb.cells.pop()
         export.metadata["dqlab"] = {"guard": "export"}
         nb.cells[first:first] = [_guard(record, "prepare"), _guard(record, "before")]
         tests = [_test(Path(path)) for path in paths]
-        nb.cells += [_guard(record, "between"), *tests, _guard(record, "after"), export]
+        nb.cells += [new_code_cell(FIGURES_OFF), _guard(record, "between"), *tests, _guard(record, "after"), export]
 
 
 def _guard(record, when):
@@ -228,10 +247,12 @@ class OneByOne(_Bound, ExecutePreprocessor):
             await self.km.interrupt_kernel()
 
     def process_message(self, msg, cell, cell_index):
-        """Keep only two things of a cell's output: the guard's answers, and the names and messages of errors."""
+        """Pass on the guard's answers and errors; record what the student's cells display, and drop what tests do."""
         kind, content = msg["msg_type"], msg["content"]
         if kind in ("stream", "display_data", "execute_result", "update_display_data") and "guard" not in self._role:
             self._room -= len(str(content))
+            if "cell" in self._role and self._room >= 0 and kind != "update_display_data":
+                self.record.add_output(self._role["cell"], kind, content)
             return None
         if kind == "error":
             msg["content"] = {

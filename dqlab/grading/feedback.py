@@ -4,7 +4,7 @@ import functools
 import statistics
 from pathlib import Path
 
-from . import class_list
+from . import class_list, typeset
 
 TEMPLATES = Path(__file__).parent / "templates"
 
@@ -22,6 +22,7 @@ def _template(name):
     )
     environment.filters["points"] = lambda number: f"{number:g}"
     environment.filters["rubric"] = _rubric
+    environment.filters["typeset"] = typeset.convert_formulas
     return environment.get_template(name)
 
 

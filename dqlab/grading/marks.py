@@ -4,7 +4,10 @@ from typing import NamedTuple
 
 
 class Mark(NamedTuple):
-    """A student's points in one question; ``points`` is None until it is marked by hand."""
+    """A student's points in one question; ``points`` is None until it is marked by hand.
+
+    ``unanswered`` is true where a manual question has 0 because it has no answer, and no marker has said otherwise.
+    """
 
     question: str
     points: float | None
@@ -13,6 +16,7 @@ class Mark(NamedTuple):
     tests: tuple = ()
     reason: str = ""
     comment: str = ""
+    unanswered: bool = False
 
 
 class Grade(NamedTuple):
@@ -84,6 +88,8 @@ def grade(autograder, submission, result=None):
     result = result or {"tests": {}, "lost": {}, "failed": submission.reason}
     reason = result.get("failed") or _withheld(result)
     marks = tuple(_mark(question, result, reason) for question in autograder.questions)
+    blank = () if submission.beside else result.get("unanswered", ())  # any other file may hold the answer
+    marks = tuple(mark._replace(points=0, unanswered=True) if mark.question in blank else mark for mark in marks)
     flags = (*submission.flags, *result.get("odd", ()))
     notes = (*result.get("remarks", ()), *result.get("errors", ()))
     return Grade(submission.student, submission.source, marks, reason, flags, notes)

@@ -44,6 +44,7 @@ def run(job):
     -------
     dict
         ``tests`` (question -> test -> passed and message), ``lost`` (question -> why it has no result), ``errors`` (of cells),
+        ``outputs`` (cell number -> what the student's cell displayed),
         ``remarks``, ``replaced`` (names of functions), ``forged`` (why the results are not believed, or None), ``seconds``.
     """
     from otter.api import grade_submission
@@ -82,6 +83,7 @@ def run(job):
         "tests": tests,
         "lost": record.lost_questions,
         "errors": sorted(record.errors, key=_number),
+        "outputs": record.collect_outputs(),
         "remarks": remarks + record.remarks,
         "odd": guard.oddities(cells),
         "replaced": record.replaced(),

@@ -9,6 +9,9 @@ from .autograder import Question
 from .notebooks import Cell
 
 SAID = re.compile(r"cell (\d+) (stopped|was left out|was not run): (.*)", re.DOTALL)
+SYNTAX = ("SyntaxError", "IndentationError", "TabError")
+DEFINED = re.compile(r"^(?:def|class) +(\w+)|^(\w[\w, ]*)=", re.MULTILINE)
+MISSING = re.compile(r"(\w+) is not filled in|(?:NameError: )?name '(\w+)' is not defined")
 
 
 class Stop(NamedTuple):
@@ -34,6 +37,7 @@ def explained(result: dict[str, Any], cells: Sequence[Cell], questions: Sequence
     -------
     dict
         The same, with clearer messages in ``errors``, a ``Stop`` for each cell in ``stopped``, and remarks for the instructor in ``odd``.
+        ``undefined`` maps each name that a syntax error left undefined to its question (or "") and that one's title.
 
     Examples
     --------
@@ -49,7 +53,9 @@ def explained(result: dict[str, Any], cells: Sequence[Cell], questions: Sequence
     titles = {question.name: question.title for question in questions}
     places = answers.places(cells, questions)
     errors, stopped, odd = [], [], []
+    undefined: dict[str, tuple[str, str]] = {}
     for error in result.get("errors", ()):
+        error = re.sub(r"\(\d+\.py, line ", "(line ", error)  # the kernel's temporary file
         found = SAID.fullmatch(error)
         place = int(found[1]) - 1 if found else -1
         if not found or place >= len(cells):
@@ -58,17 +64,49 @@ def explained(result: dict[str, Any], cells: Sequence[Cell], questions: Sequence
         by_limit = found[2] != "stopped" or found[3].startswith("it took longer than")
         first = next((line.strip() for line in cells[place].source.splitlines() if line.strip()), "")[:60]
         name = places[place] or ""
+        cause = undefined.get(_find_missing(found[3]))
+        if cause or found[3].startswith(SYNTAX):
+            origin = cause or (name, titles[name] if name else f'the cell "{first}"')
+            undefined |= dict.fromkeys(_find_definitions(cells[place].source), origin)
+        if cause:  # a consequence of an error that is already reported
+            continue
         happened = f'the cell "{first}" {"was stopped" if by_limit else "stopped"}, {found[3]}'
         errors.append(f'cell {found[1]} ({titles[name] + ", " if name else ""}"{first}") {found[2]}: {found[3]}')
         stopped.append(Stop(name, happened, by_limit))
         if by_limit:
             odd.append(f"{titles[name]}: {happened}" if name else happened)
     odd += [f"{titles[name]}: {why}" for name, why in result.get("lost", {}).items() if name in titles]
-    return {**result, "errors": errors, "stopped": stopped, "odd": [*result.get("odd", ()), *odd]}
+    odd = [*result.get("odd", ()), *odd]
+    return {**result, "errors": errors, "stopped": stopped, "odd": odd, "undefined": undefined}
+
+
+def _find_definitions(source: str) -> list[str]:
+    """The names that a cell defines, found without parsing it."""
+    return [name for one, other in DEFINED.findall(source) for name in re.findall(r"\w+", one or other)]
+
+
+def _find_missing(message: str) -> str:
+    """The name that a message reports as missing, or ""."""
+    found = MISSING.match(message)
+    return found[1] or found[2] if found else ""
+
+
+def _drop_consequences(mark: Any, undefined: dict[str, Any]) -> tuple[Any, list[str]]:
+    """A mark without the messages that follow from syntax errors, and a pointer to each error outside its question."""
+    tests, pointers = [], {}
+    for test in mark.tests:
+        name = _find_missing(test["message"])
+        tests.append({**test, "message": ""} if name in undefined else test)
+        if name in undefined and undefined[name][0] != mark.question:
+            where = undefined[name][1].rstrip(".")
+            pointers[where] = f"the tests need {name}, which is not defined because of the syntax error in {where}"
+    return mark._replace(tests=tuple(tests)), list(pointers.values())
 
 
 def under_questions(grade: Any, result: dict[str, Any]) -> Any:
     """Add to marks why a cell of their question stopped: always if the grader stopped it, otherwise only if points were lost.
+
+    A syntax error is reported once, and not again by every test that misses a name because of it.
 
     Parameters
     ----------
@@ -86,6 +124,8 @@ def under_questions(grade: Any, result: dict[str, Any]) -> Any:
         why = [
             text for name, text, by_limit in result.get("stopped", ()) if name == mark.question and (by_limit or lost)
         ]
+        mark, pointers = _drop_consequences(mark, result.get("undefined", {}))
+        why += pointers
         said = "; ".join([*filter(None, [mark.reason]), *why[:3]])
         marks.append(mark._replace(reason=said[:1].upper() + said[1:] if why else mark.reason))
     return grade._replace(marks=tuple(marks))

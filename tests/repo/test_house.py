@@ -19,7 +19,14 @@ from tests.support.repository import tracked
 SETTINGS = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf8"))
 PROJECT = SETTINGS["project"]
 CONDA_NAMES = {"matplotlib": "matplotlib-base", "dask[distributed]": "dask"}
-NOT_ON_CONDA = {"django-static-mathjax", "otter-grader", "sphinx-exercise", "sphinx-proof", "sphinx-revealjs"}
+NOT_ON_CONDA = {
+    "django-static-mathjax",
+    "math-core",
+    "otter-grader",
+    "sphinx-exercise",
+    "sphinx-proof",
+    "sphinx-revealjs",
+}
 EXTRAS = PROJECT["optional-dependencies"]
 
 
@@ -194,7 +201,7 @@ def test_the_package_is_marked_as_typed():
 def test_files_without_types_are_old_ones():
     """The list that mypy leaves out only shrinks: lower the number with it. It names no file that is gone."""
     unchecked = next(o["module"] for o in SETTINGS["tool"]["mypy"]["overrides"] if o.get("ignore_errors"))
-    assert len(unchecked) == len(set(unchecked)) == 296
+    assert len(unchecked) == len(set(unchecked)) == 295
     files = [
         path.relative_to(ROOT) for folder in ("dqlab", "book", "benchmarks") for path in (ROOT / folder).rglob("*.py")
     ]

@@ -1,0 +1,115 @@
+"""Find the manual questions that are certainly unanswered, and so get 0 without a marker.
+
+A wrong 0 is worse than an empty answer on the marker's page: any sign that the answer is elsewhere sends the question
+to the marker. Files beside the notebook are such a sign, too; ``marks.grade`` looks for them.
+"""
+
+import ast
+import re
+from collections.abc import Sequence
+from typing import Any
+
+from . import answers, notebooks
+from .autograder import Autograder, Question
+from .notebooks import Cell
+
+HANDED_OUT = re.compile(r"\w+-(text|answer|check)(-\d+)?")
+"""The ids of the cells that a student's notebook starts with."""
+NO_TEXT_NEEDED = "nothing to write"
+"""In the text of a question whose points are for something else, such as a talk."""
+
+
+def find_questions(cells: Sequence[Cell], autograder: Autograder, found: dict[str, list[Any]]) -> list[str]:
+    """The manual questions whose placeholder is untouched, and whose answer is nowhere else in the notebook.
+
+    Parameters
+    ----------
+    cells : sequence of Cell
+        A student's notebook.
+    autograder : Autograder
+        Its solution tells the assignment's text from the student's.
+    found : dict
+        As ``answers.find`` gives it.
+
+    Returns
+    -------
+    list of str
+        Names of questions.
+
+    Examples
+    --------
+    >>> import pathlib, tempfile
+    >>> from dqlab.grading import unanswered
+    >>> from dqlab.grading.autograder import Autograder, Question
+    >>> from dqlab.grading.notebooks import Cell
+    >>> solution = pathlib.Path(tempfile.mkdtemp(), "solution.ipynb")
+    >>> _ = solution.write_text('{"cells": []}')
+    >>> question = Question("q2", 4, True, False, (), "**Question 2.** Why?", "")
+    >>> cells = [Cell("markdown", question.prompt), Cell("markdown", "_Type your answer here, replacing this text._")]
+    >>> unanswered.find_questions(cells, Autograder("a", "A", "2026", None, solution, (question,), ""), {"q2": []})
+    ['q2']
+    """
+    questions = autograder.questions
+    solution = notebooks.read(autograder.solution.read_bytes(), with_pictures=False)
+    texts = [*(cell.source for cell in solution), *(one.prompt for one in questions)]
+    known = {line for text in texts for line in _split_lines(text)}
+    placed = list(zip(cells, answers.places(cells, questions)))
+    own = [(_remove_known(cell.source, known), cell, place) for cell, place in placed]
+    own = [(text, cell, place) for text, cell, place in own if not answers.is_blank(Cell(cell.kind, text))]
+    if any(cell.pictures for cell in cells if cell.kind != "code"):  # one photograph may hold several answers
+        return []
+    names = []
+    for question in questions:
+        if not question.manual or found.get(question.name) or NO_TEXT_NEEDED in question.prompt.casefold():
+            continue
+        kinds = {cell.kind for cell, place in placed if place == question.name and _is_placeholder(cell)}
+        if kinds and not _may_be_elsewhere(question, "code" in kinds, own, questions):
+            names.append(question.name)
+    return names
+
+
+def _split_lines(text: str) -> list[str]:
+    """Lines without the targets of links, which differ between the solution and the student's notebook."""
+    return [re.sub(r"\]\([^()\s]*\)", "]", line).strip() for line in text.splitlines()]
+
+
+def _remove_known(source: str, known: set[str]) -> str:
+    return "\n".join(line for line, plain in zip(source.splitlines(), _split_lines(source)) if plain not in known)
+
+
+def _is_placeholder(cell: Cell) -> bool:
+    return cell.source.strip() in ("...", answers.PLACEHOLDER)
+
+
+def _may_be_elsewhere(
+    question: Question, is_code: bool, own: list[tuple[str, Cell, str | None]], questions: Sequence[Question]
+) -> bool:
+    """Whether any of the student's own lines, given with their cells and places, may be the answer to a question."""
+    index = questions.index(question)
+    near = {one.name for one in questions[max(index - 1, 0) : index + 2]}
+    manual = {one.name for one in questions if one.manual}
+    for text, cell, place in own:
+        if place == question.name or question.name in answers.find_mentions(text, questions):
+            return True
+        handed_out = bool(HANDED_OUT.fullmatch(cell.id))
+        if cell.kind == "code":
+            # Code for the question may also have been appended to a given cell.
+            stray = "-answer" not in cell.id and (is_code or _is_prose(text, cell.source)) and not _is_setup(text)
+        else:
+            stray = place not in manual or place in near and not handed_out
+        if stray:
+            return True
+    return False
+
+
+def _is_setup(text: str) -> bool:
+    """Whether a cell's own lines only name the student."""
+    return all("coursework.student(" in line for line in text.splitlines() if line.strip())
+
+
+def _is_prose(own: str, whole: str) -> bool:
+    """Whether the student's lines of a code cell are only comments and strings, or the cell is not Python."""
+    tree = notebooks._parse(own)
+    if tree is None:
+        return notebooks._parse(whole) is None
+    return all(isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant) for node in tree.body)
