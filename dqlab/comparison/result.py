@@ -9,6 +9,7 @@ from typing import Any
 
 import numpy as np
 
+from ..figures import Line
 from ..figures.confidence_bands import COSTS, Curve, Quantity, bands, curves
 from ..lab.results import Sweep
 from . import export as scripts
@@ -217,7 +218,9 @@ class Comparison:
         ax.legend()
         return ax
 
-    def figure(self, limits: Mapping[str, tuple[Any, Any]] | None = None) -> Any:
+    def figure(
+        self, limits: Mapping[str, tuple[Any, Any]] | None = None, *, looks: Mapping[str, Line] | None = None
+    ) -> Any:
         """The same in the style of the book's pictures: ``dq.figures.show(compared.figure(), compared.words())``.
 
         With links, it shows the `standings` instead.
@@ -226,6 +229,8 @@ class Comparison:
         ----------
         limits : mapping, optional
             Bounds from theory: a label, and a curve (cost, metric over its initial value).
+        looks : mapping, optional
+            A `dqlab.figures.Line` by method, for curves that must look the same in several figures.
 
         Returns
         -------
@@ -237,7 +242,7 @@ class Comparison:
             return draw_standings(self.standings())
         quantity = self._describe_axis()
         scaled = {name: (cost, quantity.start * np.asarray(left)) for name, (cost, left) in (limits or {}).items()}
-        return bands(self._average_curves(), self.unit, scaled, quantity=quantity)
+        return bands(self._average_curves(), self.unit, scaled, quantity=quantity, looks=looks)
 
     def words(self) -> str:
         """The picture in words, for readers who cannot see it."""
@@ -253,12 +258,12 @@ class Comparison:
         """Write every trial to a .csv, .npz or .json file, which `dqlab.lab.Sweep.read` opens."""
         return self.sweep.save(path)
 
-    def export(self, folder: Any) -> Path:
+    def export(self, folder: Any, *, looks: Mapping[str, Line] | None = None) -> Path:
         """Write everything that others may need into a folder.
 
         These are ``table.csv``; ``results.csv`` with every trial; ``figure.svg``; and ``compare.py`` and
         ``experiment.toml``, which repeat the comparison and are left out if it cannot be written down. With links
-        there is also ``standings.csv``.
+        there is also ``standings.csv``. `looks` is passed to `figure`.
         """
         folder = Path(folder)
         folder.mkdir(parents=True, exist_ok=True)
@@ -266,7 +271,7 @@ class Comparison:
         if self.picks:
             self.standings().to_csv(folder / "standings.csv")
         self.save(folder / "results.csv")
-        draw(self.figure(), folder / "figure.svg")
+        draw(self.figure(looks=looks), folder / "figure.svg")
         for name, write in (("compare.py", self.code), ("experiment.toml", self.toml)):
             try:
                 (folder / name).write_text(write(), encoding="utf-8")

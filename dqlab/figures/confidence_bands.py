@@ -83,16 +83,19 @@ def apart(name: str, taken: set[Line]) -> Line:
     return look
 
 
-def choose_looks(names: Collection[str]) -> dict[str, Line]:
-    """A look for every curve. "X, theory" and "X, tuned" share a colour, and the former is dashed."""
-    taken: set[Line] = set()
+def choose_looks(names: Collection[str], given: Mapping[str, Line] | None = None) -> dict[str, Line]:
+    """A look for every curve, unless given. "X, theory" and "X, tuned" share a colour, and the former is dashed."""
+    fixed = {name: look for name, look in (given or {}).items() if name in names}
+    if wrong := [name for name, look in fixed.items() if not isinstance(look, Line)]:
+        raise TypeError(f"looks: expected a dqlab.figures.Line for {wrong[0]!r}, got {fixed[wrong[0]]!r}")
+    taken = set(fixed.values())
     partners = {name: name.removesuffix(", theory") + ", tuned" for name in names if name.endswith(", theory")}
     partners = {name: tuned for name, tuned in partners.items() if tuned in names}
-    looks = {name: apart(name, taken) for name in names if name not in partners}
+    looks = {name: fixed.get(name) or apart(name, taken) for name in names if name not in partners}
     for name, tuned in partners.items():
         looks[name] = looks[tuned]._replace(dash="dashed", filled=False)
         looks[tuned] = looks[tuned]._replace(dash="solid")
-    return looks
+    return looks | fixed
 
 
 def bands(
@@ -101,6 +104,7 @@ def bands(
     limits: Mapping[str, tuple[Any, Any]] | None = None,
     *,
     quantity: Quantity | None = None,
+    looks: Mapping[str, Line] | None = None,
 ) -> Figure:
     """A figure of curves with their bands, in the project's style.
 
@@ -114,6 +118,8 @@ def bands(
         Theory: a label, and a curve (cost, left).
     quantity : Quantity, optional
         What the vertical axis shows; by default a relative error, on a logarithmic scale.
+    looks : mapping, optional
+        Name -> `Line`, for curves that must look the same in several figures. Other curves get unused colours.
 
     Examples
     --------
@@ -123,7 +129,7 @@ def bands(
     title, start, logarithmic = quantity or Quantity()
     least = LEAST * start if logarithmic else -np.inf
     figure, axes = canvas()
-    looks = choose_looks(drawn)
+    looks = choose_looks(drawn, looks)
     named = []
     with style():
         for number, (name, curve) in enumerate(drawn.items()):

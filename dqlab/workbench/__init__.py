@@ -3,5 +3,6 @@
 from .fields import FIELDS, METHODS, PROBLEMS, entry
 from .kept import runs
 from .live import Workbench, bench
+from .looks import LOOKS
 
-__all__ = ["FIELDS", "METHODS", "PROBLEMS", "Workbench", "bench", "entry", "runs"]
+__all__ = ["FIELDS", "LOOKS", "METHODS", "PROBLEMS", "Workbench", "bench", "entry", "runs"]

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from ..comparison import Comparison
 from ._settings import Upload
+from .looks import LOOKS
 
 # What `Comparison.export` writes.
 OUTPUTS = {"table.csv", "results.csv", "results.csv.meta.json", "figure.svg", "compare.py", "experiment.toml"}
@@ -36,7 +37,7 @@ def write_export(compared: Comparison, upload: Upload | None, folder: Path) -> s
         compared = dataclasses.replace(compared, problem={**compared.problem, "file": name})
         report += f" It includes a copy of your data, {name}."
         written.add(name)
-    compared.export(folder)
+    compared.export(folder, looks=LOOKS)
     # Nothing is deleted, so the data of an earlier export could otherwise be passed on unnoticed.
     others = sorted(path.name for path in folder.iterdir() if path.name not in written and path.name[0] != ".")
     if others:

@@ -16,6 +16,7 @@ from ..figures import table
 from ..lab import TrialStream
 from ._settings import Settings, check_settings, describe_problem, load_problem
 from .fields import METHODS, entry
+from .looks import LOOKS
 
 FRACTIONS = (1 / 8, 1 / 4, 1 / 2, 1)  # of the budget, one after the other, so that the curves grow
 NUMBERS, STOPPED = itertools.count(1), set[int]()  # runs are numbered because a problem must be picklable
@@ -137,6 +138,6 @@ def render_result(compared: Comparison, settings: Settings) -> str:
     problem = settings.upload.name if settings.upload else settings.problem
     trials = f"{settings.trials} trial{'s' * (settings.trials > 1)}"
     heading = html.escape(f"{problem}; {describe_budget(compared, settings)}; {trials}")
-    picture = frame(compared.figure, compared.words(), {})
+    picture = frame(lambda: compared.figure(looks=LOOKS), compared.words(), {})
     numbers = table(compared.table().reset_index(), "Relative error, with 95 % confidence intervals")
     return f"<p><b>{heading}</b></p>{picture.html}{numbers.html}"

@@ -18,6 +18,7 @@ from ._run import Progress, Run
 from ._settings import FILE, FILE_LABELS, NOBODY, Settings, Upload, describe_problem
 from .fields import FIELDS, METHODS, PROBLEMS
 from .kept import BUDGETS, TRIALS, UNITS, runs
+from .looks import LOOKS
 
 HARD = "hard: κ = 300, 30 numbers"
 FIRST_PROBLEM, FIRST_FIELD = next(iter(PROBLEMS)), "fewer and fewer bits"
@@ -51,7 +52,7 @@ def bench(
     """
     if os.environ.get("DQLAB_BOOK") == "1":
         return explore(
-            lambda problem, field, unit: bands(chosen(problem, field, unit), unit),
+            lambda problem, field, unit: bands(chosen(problem, field, unit), unit, looks=LOOKS),
             lambda problem, field, unit: words(chosen(problem, field, unit), unit),
             labels=LABELS,
             problem=[name for name in PROBLEMS if name != HARD],  # a page has no room for more pictures
@@ -77,7 +78,7 @@ def words(curves: Mapping[str, Any], unit: str) -> str:
 def _render_preview() -> Progress:
     """Return the stored runs that the page shows for its initial settings."""
     curves = chosen(FIRST_PROBLEM, FIRST_FIELD, "bits")
-    picture = frame(lambda: bands(curves), words(curves, "bits"), {})
+    picture = frame(lambda: bands(curves, looks=LOOKS), words(curves, "bits"), {})
     return Progress(f"Stored results of {TRIALS} trials. Press Run to compute your own.", html=picture.html)
 
 

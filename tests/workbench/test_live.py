@@ -84,7 +84,7 @@ def cheap_figures(monkeypatch, request):
         for module in (live, _run):
             monkeypatch.setattr(module, "frame", lambda *_: picture)
         monkeypatch.setattr(_run, "FRACTIONS", (1 / 8, 1))
-        monkeypatch.setattr(dq.comparison.Comparison, "figure", lambda self: EmptyFigure())
+        monkeypatch.setattr(dq.comparison.Comparison, "figure", lambda self, looks: EmptyFigure())
 
 
 class EmptyFigure:
