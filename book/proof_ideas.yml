@@ -58,9 +58,12 @@ lin-gd-lemma-C-1: >-
   Every step then multiplies its length by exactly $c(\eta)$.
 
 # Differential quantization
-lin-dq-theorem-naive: >-
-  If the distance is at most $d_t$, the range $Ld_t$ contains the gradient. The gradient step leaves
-  $\sigma_{\mathrm{GD}}d_t$ and the quantization error adds at most $\eta L\rho'd_t$; use induction.
+lin-dq-theorem-naive:
+  setting: >-
+    The quantizer has rate $R$ and covering efficiency $\rho_n$, and $\rho'=\rho_n2^{-R}$.
+  idea: >-
+    If the distance is at most $d_t$, the range $Ld_t$ contains the gradient. The gradient step leaves
+    $\sigma_{\mathrm{GD}}d_t$ and the quantization error adds at most $\eta L\rho'd_t$; use induction.
 lin-dq-own-norm: >-
   The server is one error away from the unquantized path. In the maximum norm that error is at most $r_t/K$, and the
   ranges decay with the larger of $\sigma_{\mathrm{GD}}$ and $2^{-R}$; the $\sqrt n$ of changing norms vanishes in the
@@ -71,9 +74,12 @@ lin-dq-lemma-B-1: >-
 lin-dq-theorem-III-1: >-
   The server is one error away from the unquantized path. The path contracts by $\sigma_{\mathrm{GD}}$, and the ranges,
   which bound the error, by the larger of $\sigma_{\mathrm{GD}}$ and $\rho_n2^{-R}$.
-lin-dq-lemma-B-3: >-
-  By induction: the input is a gradient of norm at most $\sigma_{\mathrm{GD}}^tLD$ minus an error of norm at most
-  $\rho'r_{t-1}$. Unrolling the recursion for $r_t$ gives a geometric sum.
+lin-dq-lemma-B-3:
+  setting: >-
+    As before, $\rho'=\rho_n2^{-R}$.
+  idea: >-
+    By induction: the input is a gradient of norm at most $\sigma_{\mathrm{GD}}^tLD$ minus an error of norm at most
+    $\rho'r_{t-1}$. Unrolling the recursion for $r_t$ gives a geometric sum.
 lin-dq-theorem-B-1: >-
   Apply the triangle inequality to $\hat x_t=x_t-\eta e_{t-1}$. Insert the bound for gradient descent and the bound on
   the quantization error.
@@ -392,9 +398,12 @@ rei-strag-target:
 # QuanTimed-DSGD
 rei-qt-sgd: >-
   Messages and batch gradients are unbiased, which gives the mean. Rearranging the update gives the step.
-rei-qt-curvature: >-
-  The eigenvalues of $I-W$ lie between 0 and $1-\lambda_n$. The losses add curvatures between $\alpha\mu$ and
-  $\alpha K$.
+rei-qt-curvature:
+  setting: >-
+    Every loss is $\mu$-strongly convex and $K$-smooth.
+  idea: >-
+    The eigenvalues of $I-W$ lie between 0 and $1-\lambda_n$. The losses add curvatures between $\alpha\mu$ and $\alpha
+    K$.
 rei-qt-one-step:
   setting: >-
     $e_t=\E\norm{\mathbf x_t-\mathbf x^*_\alpha}^2$ and $w=\norm{W-W_D}$. No batch is empty, and a batch gradient has
@@ -404,14 +413,23 @@ rei-qt-one-step:
     the variances of rounding and of batches add.
 rei-qt-lemma-4: >-
   Unroll the recursion. The initial error decays exponentially, and the noise terms form a geometric series.
-rei-qt-lemma-2: >-
-  Under the condition on $\varepsilon$, one step contracts by $1-\alpha\varepsilon\mu=1-\mu T^{-2\delta}$. Unroll this
-  recursion with its two noise terms.
-rei-qt-lemma-3-sharp: >-
-  At the minimiser of the penalty, $(I-W)\mathbf x$ balances $\alpha$ times the gradients, so the spectral gap bounds
-  the disagreement. Strong convexity and smoothness then bound the error of the mean by the disagreement.
-rei-qt-lemma-3: >-
-  Weaken the first bound of the previous lemma, using $\norm{\mathbf g^*}\le D$ and $1-\lambda_2\ge1-\beta$.
+rei-qt-lemma-2:
+  setting: >-
+    Assumptions 2 to 5 hold, and no batch is empty.
+  idea: >-
+    Under the condition on $\varepsilon$, one step contracts by $1-\alpha\varepsilon\mu=1-\mu T^{-2\delta}$. Unroll this
+    recursion with its two noise terms.
+rei-qt-lemma-3-sharp:
+  setting: >-
+    Every loss is $\mu$-strongly convex and $K$-smooth.
+  idea: >-
+    At the minimiser of the penalty, $(I-W)\mathbf x$ balances $\alpha$ times the gradients, so the spectral gap bounds
+    the disagreement. Strong convexity and smoothness then bound the error of the mean by the disagreement.
+rei-qt-lemma-3:
+  setting: >-
+    With the assumptions of the previous lemma, and its $r$ and $D$:
+  idea: >-
+    Weaken the first bound of the previous lemma, using $\norm{\mathbf g^*}\le D$ and $1-\lambda_2\ge1-\beta$.
 rei-qt-theorem-1:
   setting: >-
     No batch is empty. The schedule is $\alpha=T^{-\delta/2}$, $\varepsilon=T^{-3\delta/2}$ with $0<\delta<\frac12$.

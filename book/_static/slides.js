@@ -26,11 +26,27 @@
     if (ratio < 1) display.style.fontSize = `${Math.max(ratio, 0.75)}em`;
   }
 
+  function shrink(box) {
+    let size = FONT;
+    do box.style.fontSize = `${size}px`; while (overflows(box) && --size >= SMALLEST_FONT);
+    return size;
+  }
+
+  // A picture goes below its formulas if that allows a larger font than beside them.
+  function fitStage(box) {
+    const beside = shrink(box);
+    if (beside >= FONT - 4 || !box.matches("[data-kind=formulas] > :has(.dq-picture)")) return;
+    box.classList.add("dq-rows");
+    box.classList.toggle("dq-rows", shrink(box) > beside);
+    shrink(box);
+  }
+
   function fit(slide) {
     const box = slide.querySelector(".dq-slide");
     for (const part of [box, ...box.querySelectorAll("div.math")]) part.style.fontSize = "";
-    for (let size = FONT - 1; !isPhone() && size >= SMALLEST_FONT && overflows(box); size--) box.style.fontSize = `${size}px`;
+    box.classList.remove("dq-rows");
     if (isPhone()) box.querySelectorAll("div.math").forEach(fitFormula);
+    else fitStage(box);
     if (overflows(box)) box.tabIndex = 0; // what scrolls must be reachable by keyboard
     else box.removeAttribute("tabindex");
   }

@@ -68,7 +68,10 @@ def walk(page):
 
 def parse(path):
     text = re.sub(r"<(script|svg|pre)\b.*?</\1>", "", path.read_text(encoding="utf8"), flags=re.DOTALL)
-    return BeautifulSoup(text, "html.parser")
+    page = BeautifulSoup(text, "html.parser")
+    for link in page.select(".headerlink"):
+        link.decompose()
+    return page
 
 
 def read(tag):
@@ -122,6 +125,11 @@ def test_a_picture_keeps_its_defining_formula():
     deck = parse(HTML / "slides" / "precision/simq-plus.html")
     slide = next(slide for slide in deck.select(".dq-slide:has(.dq-picture)") if read(slide.h2) == "Counting types")
     assert r"\operatorname{rank}=\binom{b_1}1" in slide.text
+
+
+def test_the_standing_assumptions_are_on_a_slide():
+    items = parse(HTML / "slides" / "differential/differential-quantization.html").select(".dq-slide li")
+    assert any("-strongly convex" in item.text for item in items)
 
 
 def test_a_proof_is_in_the_notes_of_its_theorem():

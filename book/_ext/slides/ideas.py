@@ -5,7 +5,7 @@ from __future__ import annotations
 import html
 import re
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import yaml
 from sphinx.errors import SphinxError
@@ -40,7 +40,7 @@ def load_ideas(path: Path, labels: list[str]) -> dict[str, Entry]:
     return {label: parse_entry(label, entry) for label, entry in written.items()}
 
 
-def parse_entry(label: str, entry: object) -> Entry:
+def parse_entry(label: str, entry: Any) -> Entry:
     fields = entry if isinstance(entry, dict) else {"idea": entry}
     has_text = all(isinstance(text, str) and text.strip() for text in fields.values())
     if not has_text or set(fields) - {"setting"} != {"idea"}:

@@ -13,7 +13,7 @@ from enum import IntEnum
 from bs4 import Tag
 
 from .ideas import Entry
-from .prose import count_words, estimate_lines, find_prompt, shorten
+from .prose import count_words, estimate_lines, find_prompt, list_sentences, shorten
 
 LENGTH = 26
 FORMULAS_PER_SLIDE = 3
@@ -23,6 +23,7 @@ DISPLAYS = "div.math, div.amsmath"
 FIGURES = ".dq-explore, .dq-picture, .dq-predict, .dq-table"
 LEFT_OUT = {"Exercises", "References"}
 HEADINGS = ["h1", "h2", "h3", "h4", "h5"]
+MAX_ASSUMPTION_WORDS = 100
 MAX_LIST_WORDS = 70
 MAX_TABLE_WORDS = 90
 MAX_LINES = 15  # of blocks that share a slide
@@ -60,7 +61,8 @@ def plan_lecture(blocks: list[Tag], ideas: dict[str, Entry]) -> list[Slide]:
     room = max(LENGTH, sum(slide.priority == Priority.ALWAYS for slide in candidates))
     slides = sorted(sorted(candidates, key=lambda slide: slide.priority)[:room], key=lambda slide: slide.first)
     for slide in slides:
-        slide.title = read_heading(find_sections(blocks[slide.first])[0])
+        heading = read_heading(find_sections(blocks[slide.first])[0])
+        slide.title = "Results" if (heading, slide.kind) == ("Definitions", "statement") else heading
     return slides
 
 
@@ -112,6 +114,8 @@ def propose_slides(blocks: list[Tag], ideas: dict[str, Entry]) -> list[Slide]:
             slides.append(propose_statement(block, index, ideas[str(block["id"])]))
         elif block.css.match(DEFINITIONS):
             slides.append(Slide("definition", index, index, str(block)))
+        elif states_assumptions(block) and not blocks[index + 1].css.match(DISPLAYS):
+            slides.append(Slide("definition", index, index, list_sentences(block, False)))
         elif block.css.match(DISPLAYS):
             slides.append(propose_formulas(blocks, index))
         elif block.name in ("ul", "ol", "blockquote") or block.css.match(".pst-scrollable-table-container"):
@@ -130,6 +134,15 @@ def render_objectives(blocks: list[Tag]) -> str:
     """The list in *Before you start*, with the words that lead to it."""
     goals = next((goals for block in blocks[:3] if (goals := block.select_one(".admonition > ul"))), None)
     return f"{goals.find_previous_sibling('p')}{goals}" if goals else ""
+
+
+def states_assumptions(block: Tag) -> bool:
+    """Whether a block is one of the paragraphs that open *Definitions* with the chapter's standing assumptions."""
+    if not block.css.match("#definitions > p:has(.math)"):
+        return False
+    earlier = block.find_previous_siblings(lambda tag: tag.name not in ("h2", "span"))
+    is_short = not earlier or sum(map(count_words, [*earlier, block])) <= MAX_ASSUMPTION_WORDS
+    return is_short and all(tag.name == "p" for tag in earlier)
 
 
 def propose_statement(block: Tag, index: int, entry: Entry) -> Slide:
@@ -166,6 +179,8 @@ def propose_formulas(blocks: list[Tag], first: int) -> Slide:
     for index, block in enumerate(blocks[first - 1 : displays[-1] + 2], first - 1):
         if index in displays:
             text += str(block)
+        elif states_assumptions(block):
+            text += list_sentences(block, True)
         elif block.name == "p":
             text += shorten(block, index - 1 in displays, index + 1 in displays)
     return Slide("formulas", first, displays[-1], text)
@@ -210,7 +225,7 @@ def add_figures(slides: list[Slide], blocks: list[Tag], index: int) -> None:
 
 
 def rank_slides(slides: list[Slide], blocks: list[Tag]) -> None:
-    """Prefer the first slide of each kind in a section, and the formulas that statements depend on."""
+    """Prefer the first slide of each kind in a section, and the formulas that are numbered or lead to a statement."""
     seen: Counter[tuple[str, str]] = Counter()
     for slide, following in zip(slides, [*slides[1:], slides[-1]], strict=True):
         section, topic = blocks[slide.first].parent, read_topic(blocks[slide.first])
@@ -221,7 +236,7 @@ def rank_slides(slides: list[Slide], blocks: list[Tag]) -> None:
         if blocks[slide.last].css.match(".tag_slide"):
             continue
         if slide.kind == "formulas":
-            is_needed = prepares or topic == "Definitions"
+            is_needed = prepares or topic == "Definitions" or 'class="eqno"' in slide.text
             slide.priority = Priority.ALWAYS if is_needed else Priority.HIGH if slide.figures else Priority.MEDIUM
         elif slide.kind in ("control", "prediction"):
             is_needed = not earlier and topic in ("The question", "Play", "Predict, then run")

@@ -8,6 +8,7 @@ from bs4 import BeautifulSoup, Tag
 
 SENTENCE_END = re.compile(r"(?<=[.?!])(?<!\bal\.)(?<!\bi\.e\.)(?<!\be\.g\.)\s+(?![a-z\s])")
 DEFINING = re.compile(r"(Let|Assume|Suppose|Write|We write|Take|Draw|Consider|Fix)\b")
+RUN_IN = re.compile(r"<strong>[^<]*\.</strong>")
 REFERS_BACK = re.compile(r"^(So|Then|Hence|Thus|That|This|These|Both|It|Its|They|Their)\b|\b(it|its|this|them)\b")
 
 
@@ -54,8 +55,16 @@ def shorten(paragraph: Tag, follows_formula: bool, leads_to_formula: bool) -> st
     return f"<p>{' '.join(sentences[at] for at in sorted(chosen))}</p>" if chosen else ""
 
 
+def list_sentences(paragraph: Tag, leads_to_formula: bool) -> str:
+    """A paragraph as a list of its sentences. The one that leads to a display stays outside the list."""
+    sentences = split_sentences(paragraph)
+    lead = f"<p>{sentences.pop()}</p>" if leads_to_formula else ""
+    items = "".join(f"<li><p>{sentence}</p></li>" for sentence in sentences if not RUN_IN.fullmatch(sentence))
+    return f"<ul>{items}</ul>{lead}" if items else lead
+
+
 def find_prompt(paragraph: Tag) -> str:
     """What the paragraph before a control asks, or else its first sentence."""
-    sentences = [one for one in split_sentences(paragraph) if not re.fullmatch(r"<strong>[^<]*\.</strong>", one)]
+    sentences = [one for one in split_sentences(paragraph) if not RUN_IN.fullmatch(one)]
     questions = [sentence for sentence in sentences if extract_text(sentence).endswith("?")]
     return f'<p class="dq-prompt">{" ".join(questions or sentences[:1])}</p>'
