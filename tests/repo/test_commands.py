@@ -23,6 +23,9 @@ NOT_RUN = {
     "runs these tests, and would recurse; .ci/run calls it": ["make test", "make test-all"],
     "`make test` runs it just before these tests": ["make book"],
     "measures times, which mean nothing while other tests run": ["make bench"],
+    "needs executed chapters and rewrites a source; tests/book/test_copies.py checks its result": [
+        "python book/workspace.py --store-values"
+    ],
     "the guide says not to use it": ["otter grade"],
     "changes the system, and needs root and a network": [
         "apt-get install bubblewrap",
@@ -40,8 +43,9 @@ NOT_RUN = {
     ],
     "needs Windows": [
         "py -m venv .venv",
-        r'.venv\Scripts\python -m pip install -e ".[grading]" jupyterlab',
-        r".venv\Scripts\jupyter lab book",
+        r'.venv\Scripts\python -m pip install -e ".[grading]" jupyterlab myst-nb',
+        r".venv\Scripts\python book/workspace.py",
+        r".venv\Scripts\jupyter lab notebooks",
     ],
     "needs Colab, a network and the instructor's address; test_packaging.py checks the versions": [
         "!git clone ADDRESS course",
@@ -117,7 +121,7 @@ def built(checkout):
     "pip install .",
     "pip install --no-deps --no-build-isolation -e .",
     '.venv/bin/python -m pip install -e ".[grading]"',
-    '.venv/bin/python -m pip install -e ".[grading]" jupyterlab',
+    '.venv/bin/python -m pip install -e ".[grading]" jupyterlab myst-nb',
 )
 def test_installing(command, tmp_path):
     checkout = Checkout(tmp_path)
@@ -209,7 +213,16 @@ def test_serving_the_book(command, built):
     assert page == (built / "_build/html/book/intro.html").read_text(encoding="utf8")
 
 
-@runs("make lab", ".venv/bin/jupyter lab book", "jupyter lab book")
+@runs(".venv/bin/python book/workspace.py", "python book/workspace.py")
+def test_filling_the_workspace(command, tmp_path):
+    checkout = Checkout(tmp_path)
+    checkout.link_environment()
+    checkout.environment["PATH"] = f"{checkout / '.venv' / 'bin'}{os.pathsep}{checkout.environment['PATH']}"
+    checkout.run(command)
+    assert "**Theorem 11.1 (" in (checkout / "notebooks/precision/simq.ipynb").read_text(encoding="utf8")
+
+
+@runs("make lab", ".venv/bin/jupyter lab notebooks", "jupyter lab notebooks", ".venv/bin/jupyter lab book")
 def test_opening_jupyterlab(command, checkout, tmp_path, monkeypatch):
     shutil.rmtree(checkout / "_build" / "html", ignore_errors=True)  # as in a student's copy
     with socket.socket() as probe:
@@ -220,11 +233,13 @@ def test_opening_jupyterlab(command, checkout, tmp_path, monkeypatch):
     (tmp_path / "jupyter_server_config.json").write_text(json.dumps(settings))
     for name in ("JUPYTER_CONFIG_DIR", "JUPYTER_RUNTIME_DIR"):
         monkeypatch.setitem(checkout.environment, name, str(tmp_path))
+    if command != "make lab":
+        checkout.run(".venv/bin/python book/workspace.py")
     if command.startswith("jupyter"):  # in an activated environment
         monkeypatch.setitem(checkout.environment, "PATH", str(checkout / ".venv" / "bin"))
     url = f"http://127.0.0.1:{port}/api/contents/coursework?token={tmp_path}"
     assert "warm-up.ipynb" in checkout.fetch_from_server(command, url)
-    opened = checkout / ("notebooks" if command == "make lab" else "book")
+    opened = checkout / ("book" if command.endswith(" book") else "notebooks")
     assert [json.loads(file.read_text())["root_dir"] for file in tmp_path.glob("jpserver-*.json")] == [str(opened)]
     monkeypatch.undo()
     assert checkout.run("git status --porcelain") == ""
@@ -251,29 +266,49 @@ def test_cleaning_keeps_the_users_work(command, has_environment, tmp_path):
 # --- teaching --------------------------------------------------------------------------------------------------------
 
 
-@runs("make assignments", "make assignments TERM=2027")
+needs_masters = pytest.mark.skipif(not ASSIGNMENTS, reason="the public copy has no masters")
+
+
+def run_activated(checkout, command):
+    """Run a command in the activated environment, with the checkout's own dqlab."""
+    return checkout.run(f'PATH="$PWD/.venv/bin:$PATH" PYTHONPATH="$PWD" {command}')
+
+
+@needs_masters
+@runs("make assignments", "make assignments TERM=2027", "dqlab assignments --term 2027")
 def test_making_the_assignments(command, checkout):
-    checkout.run(command)
+    run_activated(checkout, command)
     changed = checkout.run("git status --porcelain")
     for name in ASSIGNMENTS:
         assert (checkout / f"_build/coursework/{name}/handout.html").is_file()
-        assert (f"book/coursework/{name}.ipynb" in changed) == ("TERM" in command)
+        assert (f"book/coursework/{name}.ipynb" in changed) == ("2027" in command)
     shutil.rmtree(checkout / "_build" / "coursework")  # or later tests would grade that term
 
 
-STUDENTS_COPY = printed(
-    "mkdir -p ../students",
-    "git archive HEAD | tar -x -C ../students",
-    "rm -r ../students/book/coursework/masters ../students/tests/coursework",
-)
+@needs_masters
+@runs("make public-copy OUT=../public", "dqlab public-copy ../public")
+def test_making_the_public_copy(command, checkout):
+    """The second command updates what the first wrote."""
+    run_activated(checkout, command)
+    public = checkout.path.parent / "public"
+    assert (public / "course/coursework/warm-up.ipynb").is_file() and os.access(public / ".ci/run", os.X_OK)
+    assert not [path for path in public.rglob("*.ipynb") if b"BEGIN SOLUTION" in path.read_bytes()]
+    missing = [name for name in checkout.run("git ls-files").split() if not (public / name).is_file()]
+    assert {name.rpartition("/")[0] for name in missing} == {"book/coursework/masters", "tests/coursework"}
 
 
-def test_making_a_copy_for_students(checkout):
-    assert "\n".join(STUDENTS_COPY) in (ROOT / "book" / "instructors.md").read_text(encoding="utf8")
-    for command in STUDENTS_COPY:
-        checkout.run(command)
-    assert (checkout / "../students/book/coursework/warm-up.ipynb").is_file()
-    assert not [path for path in (checkout / "../students").rglob("*.ipynb") if b"BEGIN SOLUTION" in path.read_bytes()]
+@needs_masters
+@pytest.mark.exhaustive
+def test_the_public_copy_builds_the_book_and_passes_its_tests(checkout, tmp_path):
+    """Only these folders of tests read files of the repository; the others test the library, which is the same."""
+    run_activated(checkout, f"dqlab public-copy {tmp_path / 'public'}")
+    copy = Checkout(tmp_path, source=tmp_path / "public")
+    copy.link_environment()
+    copy.copy_built("executed")
+    copy.run("make book && .venv/bin/ruff check . && .venv/bin/ruff format --check .")
+    repo = "tests/repo --ignore tests/repo/test_doctests.py --ignore tests/repo/test_packaging.py"
+    commands = "-k 'not test_commands or printed_command or assignments or public_copy or make_grade'"
+    copy.run(f".venv/bin/python -m pytest -q -m 'not exhaustive' tests/book {repo} {commands}")
 
 
 @runs("make grade")
@@ -281,8 +316,14 @@ def test_grading_without_arguments_says_what_it_needs(command, checkout):
     assert "SUBMISSIONS=dir OUT=dir" in checkout.run(command, status=2)
 
 
-@pytest.mark.parametrize("name", ASSIGNMENTS)
-def test_make_grade_gives_the_reference_solution_every_point_of_the_tests(name, checkout):
+(WITHOUT_MAKE,) = printed("dqlab grade --submissions submissions/warm-up --out marks/warm-up")
+
+
+@needs_masters
+@pytest.mark.parametrize(
+    "name, command", [*((name, GRADE.format(name)) for name in ASSIGNMENTS), ("warm-up", WITHOUT_MAKE)]
+)
+def test_make_grade_gives_the_reference_solution_every_point_of_the_tests(name, command, checkout):
     """In fresh processes: the harness of tests/coursework has loaded modules that a student's kernel has not."""
     from dqlab.grading import masters
 
@@ -290,7 +331,7 @@ def test_make_grade_gives_the_reference_solution_every_point_of_the_tests(name, 
     solution = (checkout / f"_build/coursework/{name}/solution.ipynb").read_text(encoding="utf8")
     (checkout / "submissions" / name).mkdir(parents=True)
     (checkout / "submissions" / name / "ada.ipynb").write_text(solution.replace(r"\"reference\"", r"\"ada\""), "utf8")
-    checkout.run(GRADE.format(name))
+    run_activated(checkout, command)
     with (checkout / "marks" / name / "grades.csv").open(encoding="utf-8-sig") as file:
         (row,) = csv.DictReader(file)
     questions = masters.read(checkout / f"book/coursework/masters/{name}.ipynb").questions
@@ -298,8 +339,11 @@ def test_make_grade_gives_the_reference_solution_every_point_of_the_tests(name, 
 
 
 @pytest.mark.exhaustive
-@runs("make leaderboard SUBMISSIONS=submissions/challenge OUT=marks/challenge")
+@runs(
+    "make leaderboard SUBMISSIONS=submissions/challenge OUT=marks/challenge",
+    "dqlab leaderboard --submissions submissions/challenge --out marks/challenge",
+)
 def test_scoring_the_challenge(command, checkout):
     checkout.run("mkdir -p submissions/challenge && cp book/coursework/my_quantizer.py submissions/challenge/ada.py")
-    assert re.search(r"^ +1\. ada: -?\d", checkout.run(command), flags=re.M)
+    assert re.search(r"^ +1\. ada: -?\d", run_activated(checkout, command), flags=re.M)
     assert (checkout / "marks/challenge/leaderboard.html").is_file()

@@ -201,7 +201,7 @@ def test_the_package_is_marked_as_typed():
 def test_files_without_types_are_old_ones():
     """The list that mypy leaves out only shrinks: lower the number with it. It names no file that is gone."""
     unchecked = next(o["module"] for o in SETTINGS["tool"]["mypy"]["overrides"] if o.get("ignore_errors"))
-    assert len(unchecked) == len(set(unchecked)) == 295
+    assert len(unchecked) == len(set(unchecked)) == 294
     files = [
         path.relative_to(ROOT) for folder in ("dqlab", "book", "benchmarks") for path in (ROOT / folder).rglob("*.py")
     ]
