@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 from bs4 import BeautifulSoup
+from slides import outline
 
 from .book import HTML, PAGES
 
@@ -82,7 +83,7 @@ def read(tag):
 def test_the_right_arrow_shows_every_slide_and_each_fits(visitor, name):
     with open_deck(visitor, name) as page:
         slides = walk(page)
-        assert 10 <= len(slides) <= 30
+        assert 12 <= len(slides) <= 30
         faults = ("tall", "scrolls", "outside", "raw")
         assert [slide for slide in slides if slide["font"] < 16 or any(slide[fault] for fault in faults)] == []
         assert page.locator("mjx-merror, mjx-mtext[style*='color: red']").count() == 0
@@ -130,6 +131,16 @@ def test_a_picture_keeps_its_defining_formula():
 def test_the_standing_assumptions_are_on_a_slide():
     items = parse(HTML / "slides" / "differential/differential-quantization.html").select(".dq-slide li")
     assert any("-strongly convex" in item.text for item in items)
+
+
+def test_tags_add_and_remove_figures():
+    """Of forty pictures only the first fit, unless their tags say otherwise."""
+    tags = {0: "tag_no-slide", 39: "tag_slide"}
+    cell = '<div class="cell {}"><div class="cell_output"><figure class="dq-picture">{}</figure></div></div>'
+    cells = "".join(cell.format(tags.get(number, ""), number) for number in range(40))
+    page = BeautifulSoup(f"<section><h1>Birds</h1><section><h2>Photos</h2>{cells}</section></section>", "html.parser")
+    slides = outline.plan_lecture(outline.flatten(page.section), {})
+    assert [int(re.search(r"\d+", slide.figures[0])[0]) for slide in slides[1:]] == [*range(1, 25), 39]
 
 
 def test_a_proof_is_in_the_notes_of_its_theorem():
