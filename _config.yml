@@ -14,6 +14,7 @@ exclude_patterns:
   - _build
   - benchmarks
   - book/coursework/masters
+  - course
   - dqlab
   - notebooks
   - tests
@@ -33,6 +34,7 @@ parse:
 bibtex_bibfiles: [book/references.bib]
 
 html:
+  favicon: book/_static/favicon.svg
   home_page_in_navbar: true
   use_repository_button: false
   use_issues_button: false

@@ -39,6 +39,7 @@ LOST = """\
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <title>Not found: dqlab</title>
+<link id="icon" rel="icon" href="data:,">
 <style>
   :root { color-scheme: light dark; }
   body { max-width: 36rem; margin: 15vh auto; padding: 0 1rem; font: 1.1rem/1.6 system-ui, sans-serif; }
@@ -54,6 +55,7 @@ LOST = """\
       const root = parts.join("/") + "/";
       const found = await fetch(root + "searchindex.js", { method: "HEAD" }).catch(() => ({}));
       if (!found.ok) continue;
+      document.getElementById("icon").href = root + "_static/favicon.svg";
       document.getElementById("start").href = root + "index.html";
       document.getElementById("search").href = `${root}search.html?q=${encodeURIComponent(words)}`;
       return;

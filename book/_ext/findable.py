@@ -1,4 +1,4 @@
-"""What the search answers: papers' statements by number, theorems by title, names typed on a keyboard, and words, but no results in digits."""
+"""What the search answers: statements by number, theorems by title, names typed on a keyboard, and words, but no results in digits."""
 
 from __future__ import annotations
 
@@ -17,20 +17,27 @@ from sphinx.search.en import SearchEnglish
 from sphinx_proof.nodes import NODE_TYPES
 
 STATEMENTS = tuple(set(NODE_TYPES.values()))
-GLOSSARY = "book/appendix/glossary"
 BLOCK_ENDS = re.compile(r"</(?:caption|div|figcaption|legend|p|summary|td|text|th|tr)>(?=<)")
 
 
 def add_entries(app: Sphinx, doctree: nodes.document) -> None:
-    """Give a page its entries in the index, which the search reads first. The glossary has none: whoever looks for a word wants its chapter."""
-    if app.env.docname == GLOSSARY:
-        for entry in list(doctree.findall(addnodes.index)):
-            entry.parent.remove(entry)
-        return
+    """Give a page its entries in the index, which the search reads first."""
     page = next(iter(doctree.findall(nodes.section)), None)
     found = dict.fromkeys([*statements(app.env.docname), *theorems(doctree), *typed(doctree)])
     if page is not None and found:
         page.insert(1, addnodes.index(entries=[("single", words, place, "main", None) for words, place in found]))
+
+
+def add_numbers(app: Sphinx, doctree: nodes.document, docname: str) -> None:
+    """Index statements and exercises by their numbers in the book, which exist only once all pages are read."""
+    entries = [
+        ("single", f"{kind.title()} {'.'.join(map(str, number))}", anchor, "main", None)
+        for kind, numbers in app.env.toc_fignumbers.get(docname, {}).items()
+        if kind in (*NODE_TYPES, "exercise")
+        for anchor, number in numbers.items()
+    ]
+    if entries:
+        doctree.append(addnodes.index(entries=entries))
 
 
 def statements(docname: str) -> Iterator[tuple[str, str]]:
@@ -87,4 +94,5 @@ def setup(app: Sphinx) -> None:
     search.languages["en"] = Words
     app.connect("doctree-read", add_entries)
     app.connect("doctree-read", part_blocks)
+    app.connect("doctree-resolved", add_numbers)
     app.connect("env-updated", keep_entries)

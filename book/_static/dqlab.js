@@ -142,6 +142,24 @@
   document.addEventListener("toggle", event => event.target.open && fitSoon(), true); // what was folded has a width only now
 })();
 
+// Keep the current chapter visible in the sidebar. The theme restores the previous page's scroll position instead.
+document.addEventListener("DOMContentLoaded", () => {
+  function reveal() {
+    const link = document.querySelector(".bd-sidebar-primary li.current > a.current");
+    if (!link) return;
+    const sidebar = link.closest(".bd-sidebar-primary");
+    const entry = link.getBoundingClientRect(), box = sidebar.getBoundingClientRect();
+    const top = Math.max(box.top, 0), bottom = Math.min(box.bottom, innerHeight);
+    // Not scrollIntoView, which may scroll the page too.
+    if (entry.top < top || entry.bottom > bottom) sidebar.scrollTop += (entry.top + entry.bottom - top - bottom) / 2;
+  }
+
+  reveal();
+  // On a phone the theme moves the sidebar into a dialog, which opens at its top.
+  const dialog = document.getElementById("pst-primary-sidebar-modal");
+  if (dialog) new MutationObserver(reveal).observe(dialog, { attributeFilter: ["open"] });
+});
+
 // The button "JupyterHub": no two schools have the same, so it asks once for the address, and remembers it.
 function dqHub(path) {
   const hub = prompt("The address of your JupyterHub, such as https://hub.example.org", localStorage.getItem("dq-hub") || "");

@@ -1,11 +1,75 @@
-// What the search shows of a page: its text, without formulas in TeX and the words of buttons.
+// Additions to Sphinx's search: both spellings of English, the order of results, and readable excerpts.
 document.addEventListener("DOMContentLoaded", () => {
   if (typeof Search === "undefined") return;
+
+  const GLOSSARY = "book/appendix/glossary", BIBLIOGRAPHY = "book/appendix/bibliography";
+  const STATEMENT = /^(algorithm|corollary|definition|exercise|lemma|proposition|theorem) [a-z]*[\d.]+$/;
+  const MAX_QUERIES = 16;
+  // Each rule swaps British and American spelling. It may invent words, because only those in the index are used.
+  const SPELLINGS = [
+    [/(?<=..[iy])[sz](?=e|ing|a[bt])/, { s: "z", z: "s" }],
+    [/(?<=...)ou?r(?=$|s$|ed|ing|hood|al|abl|ite)/, { our: "or", or: "our" }],
+    [/(?<=cent|met)(re|er)(?=s?$)/, { re: "er", er: "re" }],
+    [/(?<=cent)(r|er)(?=ed|ing)/, { r: "er", er: "r" }],
+    [/(?<=^gr)[ae](?=y)/, { a: "e", e: "a" }],
+    [/(?<=licen|defen)[cs](?=e)/, { c: "s", s: "c" }],
+  ];
+
+  function isIndexed(word) {
+    const stem = new Stemmer().stemWord(word);
+    return Object.hasOwn(Search._index.terms, stem) || Object.hasOwn(Search._index.titleterms, stem);
+  }
+
+  function listSpellings(word) {
+    const others = SPELLINGS.map(([pattern, swap]) => word.replace(pattern, found => swap[found]));
+    const indexed = [...new Set([word, ...others])].filter(isIndexed);
+    return indexed.length ? indexed : [word];
+  }
+
+  // Words are respelled one by one, because the book writes "quantization" but "optimisation".
+  function listQueries(query) {
+    const extend = (starts, part) => starts.flatMap(start => listSpellings(part).map(word => start + word));
+    return query.split(/([a-z]+)/).reduce((starts, part) => extend(starts, part).slice(0, MAX_QUERIES), [""]);
+  }
+
+  // The book's Theorem 4.2 has an anchor and comes before a paper's. Chapters come before the glossary and bibliography.
+  function rank([page, title, anchor, description, score, file], query) {
+    if (STATEMENT.test(query) && score === 100) {
+      const name = query.replace(/\b[a-z]/, letter => letter.toUpperCase()).replace(/ .*/, number => number.toUpperCase());
+      [title, score] = anchor ? [`${title} > ${name}`, score + 1] : [`${title} (the paper's ${name})`, score];
+    } else if (page === GLOSSARY && anchor.startsWith("#term-")) {
+      [title, score] = [`${title} > ${anchor.slice("#term-".length).replaceAll("-", " ")}`, Scorer.term - 1];
+    } else if (page === BIBLIOGRAPHY && score <= Scorer.term) {
+      score = 1;
+    }
+    return [page, title, anchor, description, score, file];
+  }
+
+  // Sphinx displays the last result first, and of equal places the map keeps the last, which has the best score.
+  function merge(results) {
+    const hasTerm = results.some(([page, , anchor]) => page === GLOSSARY && anchor);
+    const wanted = results.filter(([page, , anchor]) => !(hasTerm && page === GLOSSARY && !anchor));
+    const places = new Map(wanted.sort(_orderResultsByScoreThenName).map(result => [result[0] + result[2], result]));
+    return [...places.values()].sort(_orderResultsByScoreThenName);
+  }
+
+  if (Search._performSearch) { // older versions of Sphinx keep their own search
+    Search.query = typed => {
+      const queries = listQueries(typed.toLowerCase().trim().replace(/\s+/g, " "));
+      const find = query => Search._performSearch(...Search._parseQuery(query)).map(result => rank(result, query));
+      const results = merge(queries.flatMap(find));
+      const [, stems, , words] = Search._parseQuery(queries.join(" ")); // last, because it stores what to highlight
+      _displayNextItem(results, results.length, stems, words);
+    };
+  }
+
+  // What the search shows of a page: its text, without formulas in TeX and the words of buttons.
   Search.htmlToText = (text, anchor) => {
     const page = new DOMParser().parseFromString(text, "text/html");
     page.querySelectorAll(".headerlink, script, style, svg, button, .header-article, .toggle-details__summary").forEach(part => part.remove());
     page.querySelectorAll(".math").forEach(formula => formula.replaceWith("…"));
-    const part = (anchor && page.querySelector(`article ${anchor}`)) || page.querySelector("article");
+    const part = (anchor && page.getElementById(anchor.slice(1))) || page.querySelector("article");
+    if (part?.matches(".glossary dt")) return `${part.textContent}: ${part.nextElementSibling.textContent}`;
     return part ? part.textContent : "";
   };
 });

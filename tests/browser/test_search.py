@@ -7,6 +7,16 @@ import pytest
 pytestmark = pytest.mark.browser
 
 
+def search(visitor, query):
+    """Return the address below `book/` and the title of every result, in order."""
+    with visitor.page(f"search.html?q={query}") as page:
+        page.wait_for_function("() => document.querySelector('#search-results .search-summary')?.textContent")
+        links = "all => all.map(a => [a.getAttribute('href').replace('book/', ''), a.textContent])"
+        results = page.eval_on_selector_all("#search-results ul.search li > a", links)
+        assert page.problems == []
+        return dict(results)
+
+
 @pytest.mark.parametrize("word", ["quantization", "gradient"])
 def test_search_finds_chapters(visitor, word):
     with visitor.page(f"search.html?q={word}") as page:
@@ -30,15 +40,52 @@ def test_search_opens_from_the_keyboard(visitor):
     ("query", "chapter"),
     [
         ("SimQ+", "simq-plus"),
-        ("Theorem 4.2", "simq-plus"),
+        ("Theorem 12.1", "simq-plus"),
         ("Guarantees of SimQ", "simq"),
         ("waterfilling", "many-workers"),
     ],
 )
 def test_the_first_answer_is_the_chapter(visitor, query, chapter):
-    """Names as they are typed, statements by the paper's number, theorems by their title."""
+    """Names as they are typed, statements by number, theorems by their title."""
     with visitor.page(f"search.html?q={query.replace('+', '%2B')}") as page:
         answer = page.locator("#search-results ul.search li").first
         answer.locator("p.context").wait_for(timeout=10_000)
         assert f"/{chapter}.html" in answer.locator("a").first.get_attribute("href")
         assert not re.search(r"\\|\.pdf", answer.inner_text())
+
+
+@pytest.mark.parametrize(
+    ("british", "american", "chapter"),
+    [
+        ("quantisation", "quantization", "differential/differential-quantization"),
+        ("optimisation", "optimization", "precision/simq"),
+        ("neighbours", "neighbors", "collaborative/gossip-and-mixing"),
+        ("quantiser optimisation", "quantizer optimization", "precision/simq"),
+    ],
+)
+def test_both_spellings_find_the_same(visitor, british, american, chapter):
+    results = search(visitor, british)
+    assert f"{chapter}.html" in results
+    assert list(results) == list(search(visitor, american))
+
+
+def test_chapters_come_before_the_glossary_and_the_bibliography(visitor):
+    results = list(search(visitor, "federated"))
+    entry = results.index("appendix/glossary.html#term-federated-learning")
+    assert {"workbench/which-one.html", "workbench/error-per-bit.html"} <= set(results[:entry])
+    assert results[-1] == "appendix/bibliography.html"
+
+
+@pytest.mark.parametrize("name", ["Theorem 12.1", "lemma  4.1", "Exercise 11.1"])
+def test_a_number_leads_to_the_books_statement(visitor, name):
+    address, title = next(iter(search(visitor, name).items()))
+    name = " ".join(name.split()).capitalize()
+    assert title.endswith(name)
+    with visitor.page(f"book/{address}", wait_for_maths=False) as page:
+        assert page.locator(":target .caption-number").first.inner_text().strip() == name
+
+
+def test_a_papers_statement_follows_the_books_of_the_same_number(visitor):
+    (first, _), *others = search(visitor, "Theorem 4.2").items()
+    assert first.startswith("differential/differential-quantization.html#")
+    assert dict(others[:2])["precision/simq-plus.html"].endswith("(the paper's Theorem 4.2)")
