@@ -67,7 +67,7 @@ def modules() -> dict[str, str]:
 @functools.cache
 def places() -> dict[str, Place]:
     """Every public name, by its full name. Its entry is on its module's page, unless a topic lists it."""
-    found = {}
+    found: dict[str, Place] = {}
     for name, page in modules().items():
         try:
             module = importlib.import_module(name)
