@@ -57,6 +57,7 @@ parts:
       - file: book/coursework/minimum-precision
       - file: book/coursework/gossip-under-deadlines
       - file: book/coursework/sparse-models
+      - file: book/coursework/error-per-bit
       - file: book/coursework/challenge
       - file: book/coursework/capstone
       - file: book/instructors

@@ -15,6 +15,7 @@ ORDER = [
     "minimum-precision",
     "gossip-under-deadlines",
     "sparse-models",
+    "error-per-bit",
     "capstone",
 ]
 

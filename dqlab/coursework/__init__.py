@@ -2,7 +2,9 @@
 
 from . import challenge, checks
 from .bit_stream import Reader, average_bits
+from .byte_codecs import forbid_library, round_trip
 from .forgetful import Workers, eight_workers
+from .layer_gradients import CodecScore, draw_layer_gradient, score_codec
 from .student import Student, student
 from .uneven import UnevenGradients, uneven_gradients
 from .unnamed import unnamed_runs
@@ -10,6 +12,7 @@ from .villages import Referendum, referendum
 from .visible import grader
 
 __all__ = [
+    "CodecScore",
     "Reader",
     "Referendum",
     "Student",
@@ -18,9 +21,13 @@ __all__ = [
     "average_bits",
     "challenge",
     "checks",
+    "draw_layer_gradient",
     "eight_workers",
+    "forbid_library",
     "grader",
     "referendum",
+    "round_trip",
+    "score_codec",
     "student",
     "uneven_gradients",
     "unnamed_runs",

@@ -1,0 +1,39 @@
+from otter.test_files import test_case
+
+OK_FORMAT = False
+
+name = "q1"
+points = 10
+
+@test_case(points=0, hidden=False)
+def test_q1_two_clusters(fit_levels):
+    """Two clusters get their means as levels."""
+    import numpy as np
+    from dqlab import coursework
+    from dqlab.coursework import checks
+    checks.filled_in(fit_levels=fit_levels)
+    with coursework.forbid_library():
+        levels = fit_levels(np.array([20.0, 0, 1, 22, 5, 24]), 2)
+    checks.close(levels, [2, 22], 'the result for the samples 20, 0, 1, 22, 5, 24', atol=0.01)
+
+@test_case(points=0, hidden=False)
+def test_q1_conditions(fit_levels):
+    """The conditions hold on skewed samples, and with many zeros."""
+    import numpy as np
+    from dqlab import coursework
+    from dqlab.coursework import checks
+    checks.filled_in(fit_levels=fit_levels)
+    skewed = np.random.default_rng(1).exponential(size=400)
+    for samples, count in [(skewed, 4), (np.r_[np.zeros(900), skewed], 6), (np.r_[np.zeros(90), 1, 2, 50], 4)]:
+        with coursework.forbid_library():
+            levels = fit_levels((given := samples.copy()), count)
+        assert np.array_equal(given, samples), 'fit_levels modifies its argument'
+        levels = np.asarray(levels, dtype=float)
+        assert levels.shape == (count,), f'expected shape {(count,)}, got {levels.shape}'
+        assert np.isfinite(levels).all(), 'a level is NaN or infinite: is its cell empty?'
+        assert (np.diff(levels) > 0).all(), 'the levels are not strictly increasing'
+        cell = np.abs(samples[:, None] - levels).argmin(axis=1)
+        assert len(set(cell)) == count, f'one of {count} cells is empty'
+        means = np.array([samples[cell == j].mean() for j in range(count)])
+        assert np.abs(means - levels).max() <= 0.001 * samples.std(), f'one of {count} levels is not the mean of its cell: has the iteration converged?'
+

@@ -1,0 +1,21 @@
+from otter.test_files import test_case
+
+OK_FORMAT = False
+
+name = "q2"
+points = 10
+
+@test_case(points=0, hidden=False)
+def test_q2_example(rotate, rotate_back):
+    """One round in four dimensions, and the inverse of two rounds."""
+    import numpy as np
+    from dqlab import coursework
+    from dqlab.coursework import checks
+    checks.filled_in(rotate=rotate, rotate_back=rotate_back)
+    x, signs = (np.array([1.0, 2, 3, 4]), np.array([[1, -1, 1, 1], [1, 1, -1, 1]]))
+    with coursework.forbid_library():
+        checks.close(rotate(x, signs[:1]), [3, 1, -4, 2], 'one round on (1, 2, 3, 4)')
+        checks.close(x, [1, 2, 3, 4], 'the argument x after the call')
+        checks.close(rotate(x, signs), [5, 2, -1, 0], 'two rounds on (1, 2, 3, 4)')
+        checks.close(rotate_back(np.array([5.0, 2, -1, 0]), signs), x, 'rotate_back of two rounds')
+

@@ -1,0 +1,34 @@
+from otter.test_files import test_case
+
+OK_FORMAT = False
+
+name = "q4"
+points = 12
+
+@test_case(points=0, hidden=False)
+def test_q4_example(encode_eden, decode_eden):
+    """Five coordinates at 2 bits, with a cyclic shift as the rotation."""
+    import numpy as np
+    from dqlab import coursework
+    from dqlab.coursework import checks
+    checks.filled_in(encode_eden=encode_eden, decode_eden=decode_eden)
+    x, levels = (np.array([40.0, -10, 20, -50, 10]), np.array([-1.5, -0.5, 0.5, 1.5]))
+    sent, known = ((x, levels, lambda v: np.roll(v, 1)), (5, levels, lambda v: np.roll(v, -1)))
+    message, decoded = coursework.round_trip(encode_eden, decode_eden, sent, known)
+    assert decoded.shape == (5,), f'expected shape (5,), got {decoded.shape}'
+    ratio = decoded @ x / (x @ x)
+    assert abs(ratio - 1) < 1e-05, f'the unbiased scale gives <Q(x), x> = |x|^2, but yours gives {ratio:.4f} |x|^2'
+    checks.close(decoded / decoded[4], [3, -1, 1, -3, 1], 'the direction of Q(x)', rtol=1e-05)
+    assert len(message) <= 6, f'the message has {len(message)} bytes, and 6 are allowed'
+
+@test_case(points=0, hidden=False)
+def test_q4_zero(encode_eden, decode_eden):
+    """The zero vector arrives as zeros."""
+    import numpy as np
+    from dqlab import coursework
+    from dqlab.coursework import checks
+    checks.filled_in(encode_eden=encode_eden, decode_eden=decode_eden)
+    levels = np.array([-1.0, 1.0])
+    _, decoded = coursework.round_trip(encode_eden, decode_eden, (np.zeros(3), levels, np.flip), (3, levels, np.flip))
+    checks.close(decoded, np.zeros(3), 'the decoded zero vector', atol=0)
+

@@ -1,0 +1,31 @@
+from otter.test_files import test_case
+
+OK_FORMAT = False
+
+name = "q6"
+points = 14
+
+@test_case(points=0, hidden=False)
+def test_q6_arrives(encode_symbols, decode_symbols):
+    """Short sequences arrive in the right order, and so does the empty one."""
+    import numpy as np
+    from dqlab import coursework
+    from dqlab.coursework import checks
+    checks.filled_in(encode_symbols=encode_symbols, decode_symbols=decode_symbols)
+    table = np.array([50000, 15535, 1])
+    for symbols in (np.array([0, 0, 1]), np.array([2, 2, 2, 0, 1, 2]), np.zeros(0, int)):
+        message, decoded = coursework.round_trip(encode_symbols, decode_symbols, (symbols, table), (len(symbols), table))
+        assert np.array_equal(decoded, symbols), f'{len(symbols)} symbols from a table of {len(table)} do not arrive unchanged'
+
+@test_case(points=0, hidden=False)
+def test_q6_short(encode_symbols, decode_symbols):
+    """Symbols with little information take much less than one bit each."""
+    import numpy as np
+    from dqlab import coursework
+    from dqlab.coursework import checks
+    checks.filled_in(encode_symbols=encode_symbols, decode_symbols=decode_symbols)
+    table, symbols = (np.array([62259, 3277]), (np.arange(2000) % 20 == 7).astype(int))
+    message, decoded = coursework.round_trip(encode_symbols, decode_symbols, (symbols, table), (len(symbols), table))
+    assert np.array_equal(decoded, symbols), f'{len(symbols)} symbols from a table of {len(table)} do not arrive unchanged'
+    assert len(message) <= 80, f'I is 573 bits, so all points need at most 80 bytes; you use {len(message)}'
+

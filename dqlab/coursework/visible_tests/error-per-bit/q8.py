@@ -1,0 +1,29 @@
+from otter.test_files import test_case
+
+OK_FORMAT = False
+
+name = "q8"
+points = 16
+
+@test_case(points=0, hidden=False)
+def test_q8_first_target(encode_gradient, decode_gradient, gradient):
+    """Your own gradient fits both budgets and meets the first target."""
+    from dqlab import coursework
+    from dqlab.coursework import checks
+    checks.filled_in(encode_gradient=encode_gradient, decode_gradient=decode_gradient)
+    scores = [coursework.score_codec(encode_gradient, decode_gradient, gradient, size) for size in (6272, 12544)]
+    gap = (scores[0].gap + scores[1].gap) / 2
+    assert gap <= 10, f'the mean gap is {gap:.1f} dB, and the first target is 10 dB'
+
+@test_case(points=0, hidden=False)
+def test_q8_zero(encode_gradient, decode_gradient):
+    """The zero matrix arrives as zeros."""
+    import numpy as np
+    from dqlab import coursework
+    from dqlab.coursework import checks
+    checks.filled_in(encode_gradient=encode_gradient, decode_gradient=decode_gradient)
+    zeros = np.zeros((784, 64))
+    message, decoded = coursework.round_trip(encode_gradient, decode_gradient, (zeros, 6272), ())
+    checks.close(decoded, zeros, 'the decoded zero matrix', atol=0)
+    assert len(message) <= 6272, f'the zero matrix takes {len(message)} bytes'
+
