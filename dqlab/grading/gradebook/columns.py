@@ -9,14 +9,15 @@ from ...tables.named import normal
 from . import layouts
 from .sheets import Sheet
 
-_CANVAS = re.compile(r"(?P<title>.*?)\s*\(\d+\)")
+_CANVAS = re.compile(r"(?P<title>.*?) ?\(\d+\)")
 _CANVAS_TOTAL = re.compile(r"(current|final|override) (score|points|grade)", re.IGNORECASE)
 _BRIGHTSPACE = re.compile(
     r"(?P<title>.*?) (?P<kind>points grade|weighted grade|text grade|(?:grade|scheme) symbol)\s*(?P<about><.*>)?",
     re.IGNORECASE,
 )
 _BLACKBOARD = re.compile(
-    r"(?P<title>.*?)\s*\[total pts: (?P<sum>up to )?(?P<maximum>[\d.,]+)\s*(?P<kind>[^\]]*)\]\s*(\|\d+)?", re.IGNORECASE
+    r"(?P<title>.*?) ?\[total pts: (?P<sum>up to )?(?P<maximum>[\d.,]++)\s*+(?P<kind>[^\]]*)\]\s*(\|\d+)?",
+    re.IGNORECASE,
 )
 _MOODLE = re.compile(r"(?:assignment: )?(?P<title>.*?)(?: \((?P<kind>real|percentage|letter|feedback)\))?", re.I | re.S)
 
