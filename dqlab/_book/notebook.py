@@ -53,5 +53,5 @@ def convert_code_cell(cell: Json) -> Json:
     metadata: Json = {"tags": ["raises-exception"]} if "raises-exception" in tags else {}
     if question or tags & {"hide-input", "hide-cell", "remove-input", "remove-cell"}:
         metadata |= FOLDED
-    empty = {"cell_type": "code", "execution_count": None, "outputs": []}
+    empty: Json = {"cell_type": "code", "execution_count": None, "outputs": []}
     return {**empty, "id": cell["id"], "metadata": metadata, "source": ASK + source if question else source}

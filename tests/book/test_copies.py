@@ -107,7 +107,7 @@ def test_numbers_of_statements_are_those_of_the_built_pages(sources):
         page = BeautifulSoup(re.sub(r"(?s)<(svg|script|pre)\b.*?</\1>", "", html), "html.parser")
         built = {
             box["id"].removeprefix("equation-"): number.get_text().strip().rstrip("#")
-            for box in page.select("div.proof[id], div.exercise[id], div.math[id]")
+            for box in page.select("div.proof[id]:not(#proof), div.exercise[id], div.math[id]")
             if (number := box.select_one(".caption-number, .eqno"))
         }
         ours = {label: text for label, (file, text) in sources.targets.items() if file == name}

@@ -14,9 +14,9 @@ from urllib.error import URLError
 from urllib.request import urlopen
 
 import pytest
-from playwright.sync_api import sync_playwright
+from playwright.sync_api import expect, sync_playwright
 
-from .book import ARGUMENTS, CHROMIUM, HTML, Visitor
+from .book import ARGUMENTS, CHROMIUM, HTML, ROOT, Visitor
 
 pytestmark = pytest.mark.browser
 
@@ -33,6 +33,8 @@ def free_port():
 def jupyterlab(folder):
     """JupyterLab over a copy of the book's notebooks, which it saves, and with settings of its own: its address and its token."""
     shutil.copytree(HTML / "_sources", folder / "book" / "_sources")
+    into = [sys.executable, ROOT / "book" / "workspace.py", "--into", folder / "book" / "course"]
+    subprocess.run(into, check=True, capture_output=True)
     port, token = free_port(), secrets.token_hex(16)
     places = ["JUPYTER_CONFIG_DIR", "JUPYTER_DATA_DIR", "JUPYTER_RUNTIME_DIR"]
     places += ["JUPYTERLAB_SETTINGS_DIR", "JUPYTERLAB_WORKSPACES_DIR"]
@@ -71,9 +73,9 @@ class Lab:
     def __init__(self, browser, base, token):
         self.visitor, self.token, self.pages = Visitor(browser, base), token, {}
 
-    def open(self, chapter):
+    def open(self, chapter, folder="_sources/book"):
         """A chapter as it comes, in a workspace of its own: JupyterLab opens again what was open in an old one."""
-        place = f"lab/workspaces/{secrets.token_hex(4)}/tree/_sources/book/{chapter}.ipynb?token={self.token}"
+        place = f"lab/workspaces/{secrets.token_hex(4)}/tree/{folder}/{chapter}.ipynb?token={self.token}"
         return self.visitor.visit(place, 1300, "light", wait_for_maths=False)
 
     def ran(self, chapter):
@@ -163,3 +165,19 @@ def test_answers_and_solutions_wait_when_all_cells_have_run(lab):
         }"""
     )
     assert shown and not any(shown)
+
+
+@pytest.mark.parametrize(
+    ("start", "link", "file", "shown"),
+    [
+        ("precision/simq", "Theorem 10.2", "precision/oracles.ipynb", "Oracles and ℓp geometry"),
+        ("coursework/warm-up", "student guide", "coursework/student-guide.md", "For students"),
+    ],
+)
+def test_a_link_in_a_students_copy_opens_the_neighbour(lab, start, link, file, shown):
+    page = lab.open(start, "course")
+    page.get_by_role("link", name=link).first.click()
+    page.wait_for_function("file => jupyterapp.shell.currentWidget?.context?.path === file", arg=f"course/{file}")
+    target = page.locator("h1:visible", has_text=shown).first
+    expect(target).to_be_visible(timeout=90_000)
+    page.context.close()
