@@ -251,8 +251,8 @@ def remove_breaks(tex: str) -> str:
 
 def estimate_width(tex: str) -> float:
     """In glyphs: an operator with its spaces counts as two, and markup as nothing."""
-    shown = re.sub(r"\\(?:math\w+|operatorname|text|hat|bar|,)|\\(?=log|ln|min|max|exp)|[_^ ]", "", tex)
-    shown = re.sub(r"[{}]", "", re.sub(r"\\[A-Za-z]+", "x", shown))
+    shown = re.sub(r"\\(?:math\w+|operatorname|text|hat|bar|,)|\\(?=log|ln|min|max|exp)", "", tex)
+    shown = re.sub(r"[{}_^ ]", "", re.sub(r"\\[A-Za-z]+", "x", shown))
     return len(remove_breaks(shown)) + shown.count(RELATION) + shown.count(SUM)
 
 

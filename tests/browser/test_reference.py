@@ -41,5 +41,6 @@ def test_the_address_of_a_name_on_the_page_of_its_module_leads_to_its_entry(visi
 
 def test_search_finds_the_entry_of_a_name(visitor):
     with visitor.page("search.html?q=decode_selected") as page:
-        link = page.locator("#search-results ul.search li a").first.get_attribute("href")
-        assert "/api-topics/" in link and link.endswith("#dqlab.quantizers.decode_selected")
+        topic = names.places()["dqlab.quantizers.decode_selected"].page
+        assert page.locator("#search-results ul.search li a").first.get_attribute("href").startswith(topic)
+        page.locator(f'#search-results a[href="{topic}.html#dqlab.quantizers.decode_selected"]').wait_for()
