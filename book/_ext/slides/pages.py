@@ -18,6 +18,7 @@ PAGE = """<!DOCTYPE html>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>{title}: slides</title>
+<link rel="icon" href="{root}/_static/favicon.svg">
 <script>
 document.documentElement.dataset.theme = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
 </script>
@@ -110,7 +111,7 @@ def render_deck(chapter: Chapter, slides: list[Slide], part: str) -> str:
     )
     sheets = [f'<link rel="stylesheet" href="../../_static/{name}">' for name in ("reveal/reveal.css", "slides.css")]
     head = "\n".join([chapter.styles, *sheets, chapter.maths])
-    return PAGE.format(title=html.escape(chapter.title), head=head, body=DECK.format(slides=sections))
+    return PAGE.format(title=html.escape(chapter.title), root="../..", head=head, body=DECK.format(slides=sections))
 
 
 def render_body(slide: Slide) -> str:
@@ -139,4 +140,4 @@ def render_index(part: str, chapters: list[Chapter], lengths: list[int]) -> str:
         '<p><a href="../book/instructors.html#slides">Guide for instructors</a></p></main>'
     )
     head = chapters[0].styles.replace('"../../', '"../') + '\n<link rel="stylesheet" href="../_static/slides.css">'
-    return PAGE.format(title=html.escape(part), head=head, body=body)
+    return PAGE.format(title=html.escape(part), root="..", head=head, body=body)
