@@ -1,0 +1,192 @@
+"""The files that every release wrote open whole and still do their job; tests/support/release_files writes them."""
+
+import runpy
+import shutil
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import dqlab as dq
+from dqlab.comparison import Comparison
+from dqlab.coursework.challenge import keep
+from tests.support.ranks import open_launcher
+from tests.support.release_files import course, hook, read_expected
+from tests.support.release_files.results import describe, run_command
+
+STORED = Path(__file__).parent / "stored"
+RELEASES = sorted(STORED.glob("release-*"))
+PARTS = {"runs", "comparison", "timed", "distortion", "compressed", "hook", "grades", "gradebook", "leaderboard"}
+ABSENT = {"release-0.2": {"timed", "distortion", "compressed", "hook", "gradebook"}}  # its hook's state is in hook-1
+
+
+def for_every(*parts):
+    """Parametrise `folder` over these parts of all releases that have them."""
+    folders = [one / part for one in RELEASES for part in parts if part not in ABSENT.get(one.name, ())]
+    return pytest.mark.parametrize("folder", folders, ids=[f"{one.parent.name}/{one.name}" for one in folders])
+
+
+def assert_table(found, path, index=0, without=()):
+    """A table has the rows and columns of a stored one, with the same values; it may have more columns."""
+    stored = pd.read_csv(path, index_col=index)
+    stored = stored[[name for name in stored if not name.startswith(without)]]
+    found = found[stored.columns].replace("", np.nan).infer_objects()
+    pd.testing.assert_frame_equal(found, stored, check_dtype=False, check_index_type=False, rtol=1e-6)
+
+
+def run_script(path):
+    """The one object that an exported script prints."""
+    printed = []
+    runpy.run_path(str(path), {"print": printed.append})
+    (shown,) = printed
+    return shown
+
+
+def read_cells(folder):
+    return {path.name: (path.read_bytes(), path.stat().st_mtime_ns) for path in folder.glob("trials/cells/*")}
+
+
+def test_the_current_release_is_stored():
+    version = ".".join(dq.__version__.split(".")[:2])
+    assert STORED / f"release-{version}" in RELEASES and (STORED / f"interface-{version}.json").is_file()
+    for release in RELEASES:
+        assert {path.name for path in release.iterdir() if path.is_dir()} == PARTS - ABSENT.get(release.name, set())
+
+
+@for_every("runs")
+@pytest.mark.parametrize("kind", ["Run", "AveragedRun", "DecentralisedRun", "SparseRun"])
+def test_a_run_has_its_class_and_all_fields(folder, kind):
+    run, expected = dq.algorithms.Run.open(folder / f"{kind}.npz"), read_expected(folder)[kind]
+    assert type(run) is getattr(dq.algorithms, kind)
+    np.testing.assert_equal({name: describe(getattr(run, name)) for name in expected}, expected)
+
+
+@for_every("comparison")
+@pytest.mark.parametrize("name", ["results.csv", "results.npz", "results.json", "trials"])
+def test_a_saved_comparison_gives_its_table(folder, name):
+    compared = Comparison.read(folder / name)
+    assert (compared.budget, compared.unit, compared.accuracy, compared.seed) == (512, "bits", 0.1, 3)
+    assert len(compared.sweep.frame) == 4 and compared.sweep.failures == []
+    assert_table(compared.table(), folder / "table.csv")
+
+
+@for_every("timed")
+def test_a_saved_timed_comparison_gives_its_table(folder):
+    assert_table(Comparison.read(folder / "results.csv").table(), folder / "table.csv")
+
+
+@for_every("comparison")
+def test_a_folder_of_results_is_plotted(folder, tmp_path):
+    run_command("plot", folder, "--out", tmp_path / "figure.svg")
+    assert "4 bits, é" in (tmp_path / "figure.svg").read_text(encoding="utf8")
+
+
+@for_every("comparison")
+@pytest.mark.parametrize("name", ["input.toml", "experiment.toml"])
+def test_an_experiment_file_gives_the_same_table(folder, name, tmp_path):
+    run_command("run", folder / name, "--out", tmp_path, "--jobs", 1)
+    assert_table(pd.read_csv(tmp_path / "table.csv", index_col=0), folder / "table.csv")
+
+
+@for_every("timed")
+@pytest.mark.parametrize("name", ["input.toml", "experiment.toml"])
+def test_an_experiment_file_gives_the_same_standings(folder, name, tmp_path):
+    run_command("run", folder / name, "--out", tmp_path, "--jobs", 1)
+    found = pd.read_csv(tmp_path / "standings.csv")
+    if name == "experiment.toml":  # it fixes the tuned settings, and has them in the names of its entries
+        found[["method", "settings"]] = found["method"].str.extract(r"(.*) \((.*)\)")
+    assert_table(found.set_index(["link", "method"]), folder / "standings.csv", [0, 1])
+
+
+@for_every("comparison", "timed")
+def test_an_exported_script_prints_the_same_results(folder):
+    printed = run_script(folder / "compare.py")
+    if folder.name == "timed":
+        assert all(f"{seconds:.6f}" in printed for seconds in pd.read_csv(folder / "standings.csv")["seconds"])
+    else:
+        assert_table(printed, folder / "table.csv")
+
+
+@for_every("comparison")
+def test_a_comparison_resumes_without_repeating_a_trial(folder, tmp_path):
+    copy = shutil.copytree(folder, tmp_path / "results")
+    before = read_cells(copy)
+    (tmp_path / "more.toml").write_bytes((copy / "input.toml").read_bytes().replace(b"trials = 2", b"trials = 3"))
+    run_command("run", tmp_path / "more.toml", "--out", copy, "--resume", "--changed", "keep", "--jobs", 1)
+    assert len(before) == 4 and len(read_cells(copy)) == 6 and before.items() <= read_cells(copy).items()
+    assert len(Comparison.read(copy / "results.csv").sweep.frame) == 6
+
+
+@for_every("distortion")
+def test_the_script_of_a_distortion_table_repeats_it(folder):
+    table = run_script(folder / "repeat.py").table()
+    assert_table(table, folder / "table.csv", None, without=("encode_ns", "decode_ns"))
+
+
+@for_every("compressed")
+def test_compressed_arrays_decode_to_the_same_values(folder):
+    arrays = dq.decompress((folder / "update.dqz").read_bytes())
+    assert {name: describe(array) for name, array in arrays.items()} == read_expected(folder)
+
+
+@pytest.fixture(scope="module")
+def run_ranks():
+    pytest.importorskip("torch", reason="PyTorch is not installed: the extra torch has it")
+    with open_launcher() as launcher:
+        yield launcher
+
+
+@for_every("hook")
+@pytest.mark.parametrize(("exchange", "distributed"), [("gather", False), ("gather", True), ("shards", False)])
+def test_the_hook_resumes(folder, exchange, distributed, run_ranks, tmp_path):
+    resumed = run_ranks(hook.resume_checkpoint, folder, exchange, tmp_path if distributed else None)
+    for found, expected in zip(resumed, read_expected(folder)[exchange], strict=True):
+        assert (found["steps"], found["bits"]) == (expected["steps"], expected["bits"])
+        np.testing.assert_allclose(found["weights"], expected["weights"], atol=1e-5)
+
+
+@pytest.fixture(scope="module")
+def project(tmp_path_factory):
+    """One project folder for all releases, so that the reference solution is graded once."""
+    course.write_master(root := tmp_path_factory.mktemp("project"))
+    return root
+
+
+@pytest.mark.slow
+@for_every("grades")
+def test_a_notebook_gets_its_points_and_manual_marks_survive(folder, project, tmp_path):
+    copy = shutil.copytree(folder, tmp_path / "course")
+    for path in (copy / "out" / "grades.csv", copy / "out" / "feedback" / "ada.html"):
+        path.unlink()  # so that they have to be written again
+    course.grade_folder(copy, project)
+    stored, found = (course.read_rows(one / "out" / "grades.csv")["ada"] for one in (folder, copy))
+    assert (found["q1"], found["q2"]) == ("3", "2.5") and stored.items() <= found.items()
+    assert (copy / "out" / "manual.csv").read_bytes() == (folder / "out" / "manual.csv").read_bytes()
+    assert course.COMMENT in (copy / "out" / "feedback" / "ada.html").read_text(encoding="utf8")
+
+
+@pytest.mark.slow
+@for_every("gradebook")
+def test_a_gradebook_is_filled_in_the_column_that_was_chosen_before(folder, project, tmp_path):
+    copy = shutil.copytree(folder, tmp_path / "course")
+    (copy / "out" / "gradebook.csv").unlink()
+    course.grade_folder(copy, project)
+    assert (copy / "out" / "gradebook.csv").read_bytes() == (folder / "out" / "gradebook.csv").read_bytes()
+    assert float(pd.read_csv(copy / "out" / "gradebook.csv")["Week 3 (7)"].iloc[-1]) == 5.5 / 7 * 14
+
+
+@for_every("leaderboard")
+def test_a_stored_secret_gives_the_same_score(folder, tmp_path):
+    copy = shutil.copytree(folder, tmp_path / "challenge")
+    (copy / "out" / "leaderboard.csv").unlink()
+    course.score_folder(copy)
+    stored, found = (course.read_rows(one / "out" / "leaderboard.csv")["ada"] for one in (folder, copy))
+    assert found["verdict"] == "accepted" and stored.items() <= found.items()
+
+
+@for_every("leaderboard")
+def test_stored_scores_open(folder):
+    scores = [keep.from_json(path.read_text(encoding="utf8")) for path in folder.glob("out/results/*.json")]
+    points = {score.name: f"{score.points:.4f}" for score in scores}
+    assert points["ada"] in course.read_rows(folder / "out" / "leaderboard.csv")["ada"].values()

@@ -1,0 +1,73 @@
+"""Write a release's example files into FOLDER, and its interface and module names beside that folder."""
+
+import argparse
+import json
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+import dqlab
+
+from . import course, hook, results
+
+WRITERS = {
+    "runs": results.write_runs,
+    "comparison": results.write_comparison,
+    "timed": results.write_timed,
+    "distortion": results.write_distortion,
+    "compressed": results.write_compressed,
+    "hook": hook.write_hook,
+    "grades": course.write_grades,
+    "gradebook": course.write_gradebook,
+    "leaderboard": course.write_leaderboard,
+}
+PACKAGE = Path(dqlab.__file__).parent
+VERSION = ".".join(dqlab.__version__.split(".")[:2])
+
+
+def write_part(name: str, folder: Path) -> None:
+    """Replace a part only once it has been written completely, and names no folder of this machine."""
+    with tempfile.TemporaryDirectory() as scratch:
+        (fresh := Path(scratch, name)).mkdir()
+        WRITERS[name](fresh)
+        places = (tempfile.gettempdir(), PACKAGE.parent, sys.prefix, Path.home())
+        for path in filter(Path.is_file, fresh.rglob("*")):
+            if found := [str(place) for place in places if f"{place}/".encode() in path.read_bytes()]:
+                sys.exit(f"{path.relative_to(scratch)} contains the path {found[0]}, so {name} was not stored")
+        shutil.rmtree(folder / name, ignore_errors=True)
+        shutil.copytree(fresh, folder / name)
+
+
+def write_interface(stored: Path) -> None:
+    from ..released import interface
+
+    text = json.dumps(interface(), indent=0, sort_keys=True, ensure_ascii=False)
+    (stored / f"interface-{VERSION}.json").write_text(text, encoding="utf8")
+
+
+def add_modules(path: Path) -> None:
+    files = (file.relative_to(PACKAGE.parent).with_suffix("") for file in PACKAGE.rglob("*.py"))
+    importable = (file for file in files if not {"visible_tests", "__main__"} & set(file.parts))
+    names = {".".join(file.parts).removesuffix(".__init__") for file in importable}
+    earlier = json.loads(path.read_text(encoding="utf8")) if path.exists() else []
+    path.write_text(json.dumps(sorted(names.union(earlier)), indent=0) + "\n", encoding="utf8")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser("python -m tests.support.release_files", description=__doc__)
+    parser.add_argument("folder", type=Path, metavar="FOLDER")
+    parser.add_argument("--only", nargs="+", choices=WRITERS, help="these parts, without interface and module names")
+    given = parser.parse_args()
+    if given.folder.name != f"release-{VERSION}":  # or the interface of the previous release would be overwritten
+        parser.error(f"FOLDER: dqlab is at {dqlab.__version__}, so expected release-{VERSION}; set the version first")
+    for name in given.only or WRITERS:
+        write_part(name, given.folder)
+        print(given.folder / name, flush=True)
+    if not given.only:
+        write_interface(given.folder.parent)
+        add_modules(given.folder.parent / "modules.json")
+
+
+if __name__ == "__main__":
+    main()

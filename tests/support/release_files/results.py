@@ -1,0 +1,119 @@
+"""What researchers store: runs, comparisons with their experiment files, distortion tables and compressed arrays."""
+
+import dataclasses
+import shutil
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+from click.testing import CliRunner
+
+import dqlab as dq
+from dqlab.command import main
+
+from . import write_expected
+
+COMPARISON = """\
+# Written as a user would, with defaults left out.
+budget = 512
+accuracy = 0.1
+trials = 2
+seed = 3
+
+[problem]
+kind = "random_spectrum"
+kappa = 5
+n = 4
+
+[methods."4 bits, é"]
+method = "dq_gd"
+quantizer = { kind = "UniformScalar", levels = 16 }
+
+[methods.gd]
+"""
+TIMED = """\
+budget = 40
+unit = "steps"
+accuracy = 0.1
+stepsizes = [0.5, 1.0]
+trials = 2
+
+[problem]
+kind = "random_spectrum"
+kappa = 5
+n = 4
+
+[links]
+fast = { up = 1e6, compute = 0.01 }
+slow = { up = 100, down = 1e4, latency = 0.1, compute = 0.01 }
+
+[methods.half]
+method = "SGD"
+quantizer = "Float16"
+
+[methods.gd]
+"""
+
+
+def run_command(*arguments: Any) -> str:
+    """What ``dqlab ARGUMENTS`` prints; it has to succeed."""
+    done = CliRunner().invoke(main, [str(argument) for argument in arguments], catch_exceptions=False)
+    assert done.exit_code == 0, done.output
+    return done.output
+
+
+def describe(value: Any) -> Any:
+    """A field as JSON can hold it, with the dtype and shape of an array."""
+    if isinstance(value, np.ndarray):
+        return {"dtype": str(value.dtype), "shape": list(value.shape), "values": value.ravel().tolist()}
+    return value.item() if isinstance(value, np.generic) else value
+
+
+def write_runs(folder: Path) -> None:
+    algorithms, problems = dq.algorithms, dq.problems
+    quadratic = problems.random_spectrum(5.0, dq.stream(0, "problem"), n=4)
+    oracle = problems.AbsoluteRegression.planted(dq.stream(0, "oracle"), dim=4, p=2)
+    X = dq.stream(0, "rows").standard_normal((12, 3))
+    logistic = problems.DecentralisedLogistic.from_data(X, 2.0 * (X[:, 0] > 0) - 1, nodes=2, strength=0)
+    runs = [
+        algorithms.dq_gd(quadratic, dq.quantizers.UniformScalar(16, dim=4), steps=5, record="iterates"),
+        algorithms.psgd(oracle, steps=5, record=[2]),
+        algorithms.gossip(X[:4], dq.networks.laplacian_weights(dq.networks.ring(4)), steps=5, record=[2]),
+        algorithms.cmd_adagrad(logistic, steps=5, batch=2, stepsize=0.1, penalty=0.05, select=None, record=[2]),
+    ]
+    expected = {}
+    for run in runs:
+        run.save(folder / type(run).__name__)
+        names = [field.name for field in dataclasses.fields(run)] + ["bits_total"]
+        expected[type(run).__name__] = {name: describe(getattr(run, name)) for name in names}
+    write_expected(folder, expected)
+
+
+def write_experiment(folder: Path, text: str) -> None:
+    """The experiment file, and the folder of ``dqlab run``: its tables are the expected values."""
+    (folder / "input.toml").write_text(text, encoding="utf8")
+    run_command("run", folder / "input.toml", "--out", folder, "--jobs", 1)
+    (folder / "figure.svg").unlink()  # large, and never read back
+
+
+def write_comparison(folder: Path) -> None:
+    write_experiment(folder, COMPARISON)
+    for suffix in ("npz", "json"):
+        dq.comparison.Comparison.read(folder / "results.csv").save(folder / f"results.{suffix}")
+
+
+def write_timed(folder: Path) -> None:
+    write_experiment(folder, TIMED)
+    shutil.rmtree(folder / "trials")  # hundreds of tuning trials, in the format of the comparison's store
+
+
+def write_distortion(folder: Path) -> None:
+    dq.distortion(["ScaledSign", "Float16"], "gaussian", dim=16, trials=4).export(folder)
+    (folder / "figure.svg").unlink(missing_ok=True)
+
+
+def write_compressed(folder: Path) -> None:
+    update = {"weight": dq.stream(0, "update").standard_normal((8, 16), np.float32), "count": np.arange(3)}
+    data = dq.compress(update, bits=4)
+    (folder / "update.dqz").write_bytes(data)
+    write_expected(folder, {name: describe(array) for name, array in dq.decompress(data).items()})
