@@ -28,24 +28,34 @@ def curves():
     data = dq.data.load("diabetes")
     problem = dq.problems.LeastSquares.from_data(data.X, data.y)
     one_bit = dq.quantizers.InTurns(rate=0.1, dim=problem.dim)
-    fine = dq.quantizers.UniformScalar(levels=2**14, dim=problem.dim)
-    own = dq.algorithms.own_norm_ranges
+    feedback = dq.algorithms.ErrorFeedback(2 / (problem.L + problem.mu))  # the step size of the other two
     return [
-        curve("DQ-GD, 1 bit", dq.algorithms.dq_gd(problem, one_bit, steps=6000, ranges=own)),
-        curve("NQ-GD, 140 bits", dq.algorithms.nq_gd(problem, fine, steps=6000)),
-        curve("GD, 640 bits", dq.algorithms.gd(problem, steps=6000)),
+        curve("DQ-GD", dq.algorithms.dq_gd(problem, one_bit, steps=6000)),
+        curve("signs, error feedback", dq.run(feedback, problem, dq.quantizers.ScaledSign(problem.dim), steps=6000)),
+        curve("GD, float64", dq.algorithms.gd(problem, steps=6000)),
     ]
+
+
+def describe(runs):
+    """What each method sends until the relative error stays below 1e-6, as the README says it."""
+    quantized, signs, exact = (run.bits[-1] / 8000 for run in runs)
+    return f"DQ-GD sends {quantized:.2f} kB, signs with error feedback {signs:.0f} kB, and gradient descent {exact:.0f} kB."
+
+
+def scale_axes(axes, runs):
+    """The costs differ by a factor of 500, so bits get a logarithmic axis too."""
+    axes.set_xscale("log")
+    axes.set_xlim(100, 2 * max(run.bits[-1] for run in runs))
 
 
 def draw(runs):
     """The picture as SVG, readable on a light and on a dark page."""
-    figure = dq.figures.convergence(runs, against="bits", title="relative distance to the minimiser")
-    kilobits = [f"{run.bits[-1] / 1000:.1f}" for run in runs]
-    alt = (
-        "Relative distance to the minimiser against bits sent, for a server that follows the iteration. "
-        "To six digits, differentially quantized gradient descent with one bit per step "
-        f"sends {kilobits[0]} kilobits, naively quantized gradient descent with 140 bits {kilobits[1]}, and gradient descent in float64 {kilobits[2]}."
-    )
+    figure = dq.figures.convergence(runs, against="bits", title="relative error")
+    scale_axes(figure.axes[0], runs)
+    for lines in (figure.axes[0].lines, figure.legends[0].legend_handles):
+        signs = next(line for line in lines if line.get_label() == runs[1].name)
+        signs.set(color=dq.figures.PALETTE["red"], markerfacecolor="auto", markeredgecolor="auto")  # not DQ-GD's blue
+    alt = f"Relative error against bits sent, on logarithmic axes. For an error of one in a million, {describe(runs)}"
     opening, rest = dq.figures.show(figure, alt=alt).svg.split(">", 1)
     return f"{opening}>{STYLE}{rest}\n"
 
@@ -59,19 +69,20 @@ def draw_card(runs):
     figure.text(
         0.05,
         0.76,
-        "dqlab: a book to play with, a library that counts every bit",
+        "dqlab: a book, a library and a course on compressed communication",
         fontsize=20,
         va="center",
         color="#444",
     )
     axes = figure.add_axes((0.09, 0.13, 0.86, 0.52))
     for run, colour in zip(runs, ("#f5402a", "#0071bd", "#2f8477")):
-        axes.semilogy(run.bits / 1000, run.distance, color=colour, linewidth=5, label=f"{run.name} a gradient")
-    axes.set_xlabel("kilobits sent", fontsize=18)
-    axes.set_ylabel("distance left", fontsize=18)
+        axes.semilogy(run.bits, run.distance, color=colour, linewidth=5, label=run.name)
+    scale_axes(axes, runs)
+    axes.set_xlabel("bits sent", fontsize=18)
+    axes.set_ylabel("relative error", fontsize=18)
     axes.tick_params(labelsize=15)
     axes.spines[["top", "right"]].set_visible(False)
-    axes.legend(fontsize=18, frameon=False, loc="upper right")
+    axes.legend(fontsize=18, frameon=False, loc="lower center", bbox_to_anchor=(0.5, 0.98), ncols=3)
     figure.savefig(CARD, metadata={"Software": None})
 
 
@@ -79,4 +90,4 @@ if __name__ == "__main__":
     found = curves()
     TARGET.write_text(draw(found), encoding="utf8")
     draw_card(found)
-    print(f"wrote {TARGET.name} and {CARD.name}")
+    print(f"{describe(found)}\nWrote {TARGET.name} and {CARD.name}.")

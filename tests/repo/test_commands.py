@@ -26,6 +26,9 @@ NOT_RUN = {
     "needs executed chapters and rewrites a source; tests/book/test_copies.py checks its result": [
         "python book/workspace.py --store-values"
     ],
+    "runs once per release; tests/compat/test_release_files.py checks its result": [
+        "python -m tests.support.release_files tests/compat/stored/release-0.3"
+    ],
     "the guide says not to use it": ["otter grade"],
     "changes the system, and needs root and a network": [
         "apt-get install bubblewrap",
@@ -65,6 +68,11 @@ def printed(*commands):
 def runs(*commands):
     """Parametrize a test with each of these commands."""
     return pytest.mark.parametrize("command", printed(*commands))
+
+
+def run_activated(checkout, command):
+    """Run a command in the activated environment, with the checkout's own dqlab."""
+    return checkout.run(f'PATH="$PWD/.venv/bin:$PATH" PYTHONPATH="$PWD" {command}')
 
 
 def find_commands(text):
@@ -118,7 +126,7 @@ def built(checkout):
 
 
 @runs(
-    "pip install .",
+    ".venv/bin/python -m pip install .",
     "pip install --no-deps --no-build-isolation -e .",
     '.venv/bin/python -m pip install -e ".[grading]"',
     '.venv/bin/python -m pip install -e ".[grading]" jupyterlab myst-nb',
@@ -132,6 +140,15 @@ def test_installing(command, tmp_path):
     assert checkout.run(READY) == "ready\n"
     where = checkout.run("cd .. && course/.venv/bin/python -c 'import dqlab; print(dqlab.__file__)'")
     assert where.startswith(str(checkout / ("dqlab" if " -e " in command else ".venv")))
+
+
+FIRST_RESULT = printed(".venv/bin/dqlab example first.toml", ".venv/bin/dqlab run first.toml")
+
+
+def test_the_first_result(checkout):
+    *_, table = [run_activated(checkout, command) for command in FIRST_RESULT]
+    assert all(name in table for name in ("EF21", "DIANA", "MARINA", "GD"))
+    assert (checkout / "first-results/figure.svg").is_file() and checkout.run("git status --porcelain") == ""
 
 
 # --- contributing ----------------------------------------------------------------------------------------------------
@@ -267,11 +284,6 @@ def test_cleaning_keeps_the_users_work(command, has_environment, tmp_path):
 
 
 needs_masters = pytest.mark.skipif(not ASSIGNMENTS, reason="the public copy has no masters")
-
-
-def run_activated(checkout, command):
-    """Run a command in the activated environment, with the checkout's own dqlab."""
-    return checkout.run(f'PATH="$PWD/.venv/bin:$PATH" PYTHONPATH="$PWD" {command}')
 
 
 @needs_masters

@@ -44,7 +44,7 @@ def test_the_wheel_says_what_it_needs(wheel):
     assert set(metadata.get_all("Provides-Extra")) >= {"book", "cluster", "grading", "jax", "test"}
 
 
-def test_the_ten_lines_run_from_the_wheel(wheel, tmp_path):
+def test_the_first_example_runs_from_the_wheel(wheel, tmp_path):
     """Where there is no checkout."""
     with zipfile.ZipFile(wheel) as archive:
         archive.extractall(tmp_path / "site")

@@ -1,26 +1,66 @@
-"""The README's examples do what they say, and its map leads somewhere."""
+"""The examples and figures of the README, the front page and CONTRIBUTING are true."""
 
 import contextlib
+import csv
 import io
 import re
 
 import numpy as np
 
 from tests.conftest import ROOT
+from tests.support.book import script
 
 README = (ROOT / "README.md").read_text(encoding="utf8")
+INTRO = (ROOT / "book" / "intro.md").read_text(encoding="utf8")
+
+
+def run_examples(text, shared_namespace=None):
+    """Run the Python blocks of a page, compare what they print with the text blocks after them, and count those."""
+    blocks = re.findall(r"```python\n(.*?)```\s*(?:```text\n(.*?)```)?", text, flags=re.S)
+    for code, output in blocks:
+        printed = io.StringIO()
+        with contextlib.redirect_stdout(printed):
+            exec(compile(code, "example", "exec"), shared_namespace or {})
+        assert printed.getvalue() == output
+    return sum(bool(output) for _, output in blocks)
+
+
+def read_row(table, *start):
+    with (ROOT / "book" / "appendix" / table).open(encoding="utf8") as file:
+        return next(row for row in csv.DictReader(file) if tuple(row.values())[: len(start)] == start)
 
 
 def test_examples_print_what_the_readme_shows():
-    blocks = re.findall(r"```python\n(.*?)```\s*(?:```text\n(.*?)```)?", README, flags=re.S)
-    shown = [(code, output) for code, output in blocks if output]
-    assert len(shown) >= 2
-    assert len(shown[0][0].strip().splitlines()) <= 12
-    for code, output in shown:
-        printed = io.StringIO()
-        with contextlib.redirect_stdout(printed):
-            exec(compile(code, "README.md", "exec"), {})
-        assert printed.getvalue() == output
+    assert run_examples(README) == 3
+    assert len(re.search(r"```python\n(.*?)```", README, flags=re.S)[1].splitlines()) <= 12
+
+
+def test_the_examples_of_contributing_print_what_it_shows():
+    assert run_examples((ROOT / "CONTRIBUTING.md").read_text(encoding="utf8"), {"__name__": "example"}) == 2
+
+
+def test_the_example_of_the_front_page_runs():
+    example = {"__name__": "example"}
+    run_examples(INTRO, example)
+    assert example["run"].bits[-1] == 6000
+
+
+def test_the_results_are_those_of_the_measured_tables():
+    for name, words in [("EntropyCoded, 2", "`EntropyCoded`"), ("Eden, 2", "EDEN")]:
+        assert f"{read_row('speed/error-convnet.csv', name)['vNMSE']} with {words}" in README
+    for model, rank in [("convnet", 2), ("transformer", 4)]:
+        methods = ("hook()", f"PowerSGD(rank={rank})", "fp16")
+        seconds = [read_row(f"race/{model}.csv", method, "2")["100 Mbit/s"].split()[0] for method in methods]
+        assert re.search(r"\| {} s.*\| {} s with .*PowerSGD.* {} s with float16".format(*seconds), README)
+    speed = read_row("speed/send-one.csv", "LowPrecision, 7 levels")
+    assert f"{speed['NumPy']} times that of NumPy | {speed['fused kernel']} times that of a fused" in README
+
+
+def test_the_text_and_the_stored_picture_have_the_computed_sizes():
+    picture = script("readme_picture")
+    sentence = picture.describe(picture.curves())
+    for page in (README, INTRO, picture.TARGET.read_text(encoding="utf8")):
+        assert sentence in " ".join(page.split())
 
 
 def test_the_headline_is_what_the_example_measures():
@@ -29,16 +69,16 @@ def test_the_headline_is_what_the_example_measures():
     runs = example["quantized"], example["exact"]
     steps = [round(np.flatnonzero(run.distance > 1e-6 * run.distance[0])[-1], -2) for run in runs]
     assert "about {:,} steps instead of {:,}".format(*steps) in README
-    for page in (README, (ROOT / "book" / "intro.md").read_text(encoding="utf8")):
+    for page in (README, INTRO):
         assert f"send it in {8 * example['problem'].dim} bytes" in page and "initial distance to the solution" in page
 
 
 def test_links_within_the_project_exist():
-    for target in re.findall(r"\]\(([^)#:]+)\)", README):
+    for target in re.findall(r"\]\(([^)#:]+)[#)]", README):
         assert (ROOT / target).exists(), target
 
 
 def test_the_two_commands():
     assert "make book" in README and "make test" in README
-    script = (ROOT / ".ci" / "run").read_text(encoding="utf8")
-    assert re.search(r'^make "\$\{1:-test\}"$', script, flags=re.M)
+    ci = (ROOT / ".ci" / "run").read_text(encoding="utf8")
+    assert re.search(r'^make "\$\{1:-test\}"$', ci, flags=re.M)
