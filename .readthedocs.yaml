@@ -1,4 +1,4 @@
-# The book on Read the Docs. Every build runs every chapter, which takes 10 to 20 minutes on two cores.
+# The book on Read the Docs. Every build runs every chapter; CONTRIBUTING.md has the time that this takes.
 # The free plan stops a build after 15 minutes: ask their support for more time, or publish on GitHub Pages.
 version: 2
 
