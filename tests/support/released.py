@@ -1,6 +1,6 @@
 """What dqlab offers to programs: every public name with its parameters, and the examples of its docstring.
 
-`python -m tests.support.released > tests/compat/stored/interface-0.2.json` keeps it at a release; tests hold every later state against it.
+`tests.support.release_files` stores it at a release, and tests compare every later state with it.
 """
 
 import doctest
