@@ -13,6 +13,7 @@ from collections.abc import Callable, Collection
 from typing import NamedTuple
 
 from . import dates
+from .files import File
 
 CANVAS = re.compile(
     r"(?:(?P<name>[^\W\d_]\w*?)(?:_LATE)?_(?P<number>\d+)|(?:LATE_)?anon_(?P<nobody>[^\W_]+))"
@@ -24,6 +25,7 @@ MOODLE = re.compile(
 BLACKBOARD = re.compile(
     r"(?P<head>[^_]*_.+?)_(?P<word>[^_\d]+)_(?P<time>\d{4}(?:-\d\d){5})(?:_(?P<file>.+)|\.txt)", re.DOTALL
 )
+EMPTY_FIELDS = (b"There is no student submission text data for this", b"There are no student comments for this")
 INBOUND = re.compile(r"(?P<id>.+)\+.+\+(?P<time>\d{4}-\d\d-\d\d[ _]\d\d.\d\d.\d\d.*)", re.DOTALL)
 
 
@@ -92,6 +94,24 @@ def match_names(names: Collection[str], on_roster: Callable[[str], bool]) -> dic
         if matches := [origin for origin in every if origin]:
             found[name] = matches
     return found
+
+
+def is_empty_receipt(file: File) -> bool:
+    """Whether a file is the receipt that Blackboard adds to every attempt, without any text by the student.
+
+    Only English receipts are recognised; others count as files that may hold an answer.
+
+    >>> is_empty_receipt(File("Warm-up_ada_attempt_2026-09-24-21-26-00.txt", lambda size: b"Comments: see page 2"))
+    False
+    """
+    found = BLACKBOARD.fullmatch(file.name[:1000])
+    if not found or found["file"] or file.reason:
+        return False
+    try:
+        text = file.read(10_000)
+    except (ValueError, OSError):  # a damaged receipt must not stop the grading
+        return False
+    return all(sentence in text for sentence in EMPTY_FIELDS)
 
 
 def _canvas(name: str) -> Origin | None:

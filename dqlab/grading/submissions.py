@@ -4,7 +4,7 @@ from collections import Counter
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
-from . import exports, files, groups, handed_in, notebooks, people, pictures, roster
+from . import exports, files, groups, handed_in, notebooks, people, pictures, platforms, roster
 from .gradebook import accounts, sheets
 from .gradebook.accounts import Match
 from .people import Student
@@ -161,7 +161,8 @@ def _work(file, origin):
 def _submission(person, roster, assignment, typed):
     """The notebook that counts among a person's work, and the student it belongs to."""
     work, _ = handed_in.newest(person.works, assignment)
-    beside = tuple(one.file for one in person.works if one is not work and one.file.name)
+    others = [one.file for one in person.works if one is not work and one.file.name]
+    beside = tuple(file for file in others if not platforms.is_empty_receipt(file))
     if work is None or not work.file.name:
         reason = _why_none([one.file for one in person.works]) if work is None else work.reason
         work = handed_in.Work(files.File(person.place, files.nothing), person.works[0].origin, reason=reason)

@@ -1,5 +1,7 @@
 """Whatever a learning platform exports, and however it was unpacked: one submission a student, the newest, under the right id."""
 
+import zipfile
+
 import pytest
 
 from dqlab.grading import exports as names
@@ -104,6 +106,32 @@ def test_blackboard_and_names_that_only_look_like_a_platforms(tmp_path):
     (one,) = submissions.find(written(tmp_path, {**some, "Warm-up_ada_attempt_2026-09-24-10-00-00.txt": b"a comment"}))
     assert b"30" in one.data and len(one.beside) == 3
     assert names.origin("warm-up_2026_11_05.ipynb") is None and names.origin("Ada_12_345_x.ipynb") is None
+
+
+NO_TEXT = "There is no student submission text data for this assignment."
+NO_COMMENT = "There are no student comments for this assignment."
+
+
+@pytest.mark.parametrize("packed", [False, True], ids=["unpacked", "zip"])
+@pytest.mark.parametrize(
+    "text, comment, counts", [(NO_TEXT, NO_COMMENT, False), ("1a: Jensen", NO_COMMENT, True), (NO_TEXT, "Sorry", True)]
+)
+def test_blackboards_receipt_counts_only_with_the_students_text(tmp_path, packed, text, comment, counts):
+    attempt = "Warm-up_ada_attempt_2026-09-24-10-00-00"
+    receipt = f"Name: Ada Lovelace (ada)\n\nSubmission Field:\n{text}\n\nComments:\n{comment}\n"
+    made = {f"{attempt}_x.ipynb": notebook("ada"), f"{attempt}.txt": receipt.encode()}
+    (one,), unclaimed = submissions.sort(written(tmp_path / "in", made, packed))
+    assert [file.name for file in one.beside] == [f"{attempt}.txt"] * counts and not unclaimed
+
+
+def test_a_damaged_receipt_counts_as_another_file(tmp_path):
+    attempt, path = "Warm-up_ada_attempt_2026-09-24-10-00-00", tmp_path / "export.zip"
+    with zipfile.ZipFile(path, "w") as export:
+        export.writestr(f"{attempt}_x.ipynb", notebook("ada"))
+        export.writestr(f"{attempt}.txt", f"Name: Ada\n{NO_TEXT}\n{NO_COMMENT}")
+    path.write_bytes(path.read_bytes().replace(b"Name: Ada", b"Name: ???"))  # the checksum fails
+    (one,) = submissions.find(tmp_path)
+    assert one.is_there and len(one.beside) == 1
 
 
 def test_photographs_that_name_nobody_are_reported_and_are_no_students(tmp_path):

@@ -334,3 +334,8 @@ def test_make_grade_goes_from_the_class_list_to_the_gradebook(tmp_path):
     assert done.returncode == 0, done.stderr
     assert read_column(tmp_path / "out" / "gradebook.csv", 6) == ["Assignment 9 (8)", "", "18.00", "12.86", "", "", ""]
     assert "scaled from 7 to 18" in done.stdout and "feedback-canvas.zip: feedback on 1" in done.stdout
+
+
+def test_blackboards_status_is_not_reported_as_a_replaced_mark(run):
+    table = BLACKBOARD.replace("0072,,Needs Grading", "0072,,5")
+    assert "Replaced marks: jm (5 by 8)" in run(table, dict(zip(ON_BLACKBOARD, ("ada", "jm"))))

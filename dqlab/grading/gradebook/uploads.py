@@ -165,7 +165,8 @@ def _write_gradebook(
             remarks[f"Left unchanged, {why}"].append(student.id)
             continue
         marks[row] = filling.format_points(grade.total * maximum / (possible or 1))
-        if cell not in ("", "-") and cells.number(cell.replace(",", ".")) != float(marks[row]):
+        is_unmarked = cell.casefold() in ("", "-", "needs grading", "needs marking")  # the last two are Blackboard's
+        if not is_unmarked and cells.number(cell.replace(",", ".")) != float(marks[row]):
             remarks["Replaced marks"].append(f"{student.id} ({cell} by {marks[row]})")
     remarks["Left out, not on the roster"] = [grade.student for grade in grades if not roster.has(grade.student)]
     lost = "Ids that lost leading zeros in a spreadsheet, which the import may refuse (use the export as downloaded)"
