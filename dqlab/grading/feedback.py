@@ -68,7 +68,7 @@ def student_page(autograder, grade):
     return _template("feedback.html").render(autograder=autograder, grade=grade, questions=questions)
 
 
-def instructor_page(autograder, grades, links, complaints=(), marking=None):
+def instructor_page(autograder, grades, links, complaints=(), marking=None, names=None):
     """All students on one page: those to look at first, a histogram, how each question went.
 
     Parameters
@@ -81,6 +81,8 @@ def instructor_page(autograder, grades, links, complaints=(), marking=None):
         Problems with the marks given by hand.
     marking : dict, optional
         For each question that is marked by hand, the page with all answers to it.
+    names : dict, optional
+        Each student's name.
 
     Returns
     -------
@@ -93,6 +95,7 @@ def instructor_page(autograder, grades, links, complaints=(), marking=None):
         autograder=autograder,
         grades=ordered,
         links=links,
+        names=names or {},
         complaints=list(complaints),
         marking=marking or {},
         submitted=sum(grade.is_submission for grade in grades),

@@ -103,7 +103,7 @@ def write(folder, autograder, grades, answers, complaints=(), notebooks=None, na
     links = {grade.student: f"feedback/{page_name(grade.student)}" for grade in grades}
     to_mark = _write_marking(folder / "marking", autograder, grades, answers, links, notebooks or {})
     notes = write_uploads(lambda student: (folder / links[student]).read_bytes()) if write_uploads else []
-    page = feedback.instructor_page(autograder, grades, links, [*complaints, *notes], to_mark)
+    page = feedback.instructor_page(autograder, grades, links, [*complaints, *notes], to_mark, names)
     write_atomically(folder / "index.html", page.encode())
 
 

@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from dqlab.grading import autograder, feedback, marks, masters, stops, typeset
+from dqlab.grading import autograder, feedback, marking, marks, masters, reports, stops, typeset
 from dqlab.grading.notebooks import Cell
 from dqlab.grading.submissions import Submission
 from tests.conftest import ROOT
@@ -32,6 +32,20 @@ def test_a_comment_has_formulas_and_is_otherwise_text():
     page = feedback.student_page(TINY, marked)
     assert "<math><mi>λ</mi><mo>≤</mo><mi>b</mi></math>" in page and "<b>" not in page and "<i>" not in page
     assert r"$\oops$ costs $5 or $6." in page
+
+
+def test_the_marker_sees_a_comment_as_the_student_does():
+    grade = marks.grade(TINY, ADA, result())
+    marked = grade._replace(marks=tuple(mark._replace(comment="$x$ <b>costs $5 or $6") for mark in grade.marks))
+    (page,) = marking.pages(TINY, [marked], {}, {}).values()
+    shown = "<math><mi>x</mi></math> &lt;b&gt;costs $5 or $6"
+    assert shown in feedback.student_page(TINY, marked)
+    assert f'mathjax_ignore">Your comment: {shown}' in page
+
+
+def test_the_overview_shows_names_as_text(tmp_path):
+    reports.write(tmp_path, TINY, [marks.grade(TINY, ADA, result())], {}, names={"ada": "Ada <b>Lovelace"})
+    assert "Ada &lt;b&gt;Lovelace" in (tmp_path / "index.html").read_text(encoding="utf8")
 
 
 @pytest.mark.parametrize("text", ["<code>$x$</code>", '<a title="> $$x$$">y</a>', "$" + "{" * 10**5 + "$"], ids=len)
