@@ -46,7 +46,12 @@ SAME_ORDER = vary(
     TENSOR, "signs[0] * transform(rotate_back(y, signs[1:]))", "signs[-1] * transform(rotate_back(y, signs[:-1]))"
 )
 UNNORMALISED = vary(TENSOR, ', norm="ortho"', "")
-DENSE = TENSOR + "import scipy.linalg\ntransform = lambda x: scipy.linalg.hadamard(len(x)) @ x / len(x) ** 0.5"
+# Longer vectors use the fast transform, since the notebook's own example would otherwise take gigabytes.
+DENSE = "import scipy.linalg" + vary(
+    TENSOR,
+    "    cube = np.reshape",
+    "    if len(x) <= 2048: return scipy.linalg.hadamard(len(x)) @ x / len(x) ** 0.5\n    cube = np.reshape",
+)
 LIBRARY_TRANSFORM = TENSOR + "transform = dq.quantizers.walsh_hadamard"
 
 EDEN = """
