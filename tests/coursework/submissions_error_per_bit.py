@@ -176,7 +176,7 @@ def allocate_bits(variances, bits):
     return best.bits, best.error
 """
 
-# The three steps that question 8 suggests. They have a coder of their own, so that they can accompany a wrong question 6.
+# The steps that question 8 suggests. They have their own coder, so that they can accompany a wrong question 6.
 SEARCH = (
     RANS.replace("_symbols", "_run")
     + """
