@@ -1,4 +1,4 @@
-# dqlab: `make book` builds the book, `make test` proves it.
+# dqlab: `make book` builds the book, `make test` runs the tests.
 
 PYTHON ?= python3
 VENV   ?= .venv
@@ -57,17 +57,17 @@ test: $(TEST) ## style, every notebook, types, the book, and all tests but the e
 test-all: $(TEST) ## the same with every page at every width and theme, every known submission, the PDF and the leaderboard
 	$(call stages)
 
-check: $(TEST) ## for every day: style, types, and the tests nearest to what has changed since main (SINCE=commit)
+check: $(TEST) ## quick check: style, types, and the tests nearest to what has changed since main (SINCE=commit)
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/mypy
 	@$(BIN)/python -m tests.support.affected $(SINCE)
 
-kernels: $(TEST) ## the contracts with kernels uncompiled (NumPy then checks every bound), and messages with bounds checked in compiled code
+kernels: $(TEST) ## run the contract tests without compilation, and the message tests compiled with bounds checks
 	NUMBA_DISABLE_JIT=1 $(PYTEST) -k 'not far_below and not second_moments' tests/quantizers/test_contract.py tests/algorithms/test_contract.py tests/algorithms/test_contract_oracles.py tests/bits/test_bits.py
 	NUMBA_BOUNDSCHECK=1 NUMBA_OPT=0 NUMBA_CACHE_DIR=_build/boundscheck $(PYTEST) --dist loadfile -k 'test_bits.py or compiled_runs $(MESSAGES)' tests/quantizers/test_contract.py tests/bits/test_bits.py tests/algorithms/test_accounting.py
 
-types: $(TEST) ## mypy on every source file that is younger than the list in pyproject.toml
+types: $(TEST) ## run mypy, except on the modules that pyproject.toml exempts
 	$(BIN)/mypy
 
 lint: $(TEST) ## ruff: format and check
@@ -77,7 +77,7 @@ lint: $(TEST) ## ruff: format and check
 serve: book ## show the book at http://localhost:8000
 	$(BIN)/python -m http.server --directory _build/html 8000
 
-site: book ## the folder _build/site for GitHub Pages or any other host (URL=https://... where it will lie)
+site: book ## write _build/site for GitHub Pages or another host (URL=https://...: its address)
 	@$(BIN)/python book/online.py $(if $(URL),--url "$(URL)")
 
 pdf: book ## the book as one file, _build/dqlab.pdf, and the cheat sheet on two pages; needs Chromium
@@ -90,7 +90,7 @@ lab: $(LAB) ## open your own copies of the chapters and assignments, in notebook
 	@$(BIN)/python book/workspace.py
 	@$(BIN)/jupyter lab notebooks
 
-bench: $(TEST) ## measure the speed that the benchmarks promise
+bench: $(TEST) ## run the benchmarks
 	@for file in benchmarks/bench_*.py; do echo "== $$file"; $(BIN)/python $$file || exit 1; done
 
 assignments: $(GRADE) ## students' notebooks, graders, solutions and handouts from the masters (TERM=2027: a new edition)

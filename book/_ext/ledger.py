@@ -32,11 +32,11 @@ SHELVES = {
 WEIGHTS = {  # how much an erratum matters, most first
     "statement": "The statement itself changes",
     "condition": "A condition or a case is missing",
-    "proof": "The statement stands, a step of its proof does not",
-    "constant": "A number changes, the conclusions stay",
+    "proof": "The statement holds, but a step of its proof fails",
+    "constant": "A number changes, but not the conclusions",
     "reading": "Open to more than one reading",
-    "addition": "Nothing is wrong; an addition for whoever implements it",
-    "slip": "A slip of the pen",
+    "addition": "No error; a note for implementers",
+    "slip": "A misprint",
 }
 CITATIONS = {"lin": "lin2022", "mayekar": "mayekar2020limits", "reisizadeh": "reisizadeh2019", "xu": "xu2022"}
 
