@@ -34,7 +34,8 @@ def sources():
             path = file.relative_to(ROOT)
             if "visible_tests" in path.parts:  # loaded by otter-grader
                 continue
-            parts = path.with_suffix("").parts if place in ("dqlab", "tests") else (path.stem,)
+            script = (path.parent.name, path.stem) if (file.parent / "__init__.py").is_file() else (path.stem,)
+            parts = path.with_suffix("").parts if place in ("dqlab", "tests") else script
             found[".".join(parts[:-1] if parts[-1] == "__init__" else parts)] = path
     return found
 
