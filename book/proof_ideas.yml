@@ -65,9 +65,9 @@ lin-dq-theorem-naive:
     If the distance is at most $d_t$, the range $Ld_t$ contains the gradient. The gradient step leaves
     $\sigma_{\mathrm{GD}}d_t$ and the quantization error adds at most $\eta L\rho'd_t$; use induction.
 lin-dq-own-norm: >-
-  The server is one error away from the unquantized path. In the maximum norm that error is at most $r_t/K$, and the
-  ranges decay with the larger of $\sigma_{\mathrm{GD}}$ and $2^{-R}$; the $\sqrt n$ of changing norms vanishes in the
-  $t$-th root.
+  The server is one error away from the unquantized path. A coordinate that is sent errs by at most $1/K$ of its range,
+  so the ranges decay with the larger of $\sigma_{\mathrm{GD}}$ and $2^{-R}$; the $\sqrt n$ of changing norms vanishes
+  in the $t$-th root.
 lin-dq-lemma-B-1: >-
   By induction, the worker takes its gradient on the unquantized path. Subtracting the old error from the input cancels
   it at the server, and only the new error remains.
@@ -154,7 +154,7 @@ lin-conv-almost: >-
   These probabilities are summable, so the Borel–Cantelli lemma applies.
 lin-conv-dictation: >-
   Large ranges force quantization errors in new directions, until the errors span $\R^n$. The worker may then choose any
-  input, and sends the server's remaining distance to $x^*$.
+  input, and sends $(\hat x_t-x^*)/\eta$, the step to the minimiser.
 lin-conv-no-faster: >-
   A nonzero step is at least a fixed fraction of the range. A server that converges faster than $\sigma^t$ must
   therefore stop, exactly at $x^*$, and only countably many points can be reached in this way.
@@ -174,7 +174,7 @@ lin-lat-lemma-voronoi: >-
   $s\Lambda$ and is decoded correctly. The error is then at most the covering radius.
 lin-lat-lemma-ball: >-
   Some lattice point nearest to $x$ is shorter than $c+R_{\rm c}=d$, so it is in the code. Estimate $N$ by the volume of
-  that ball divided by the volume of a cell.
+  $\mathcal B(d)$ divided by the volume of a cell.
 lin-lat-own-norm: >-
   Measure a vector by its longest block: in this norm the error is at most $\rho'_{\rm b}r_t$. Repeat the proof for the
   scalar quantizer; the factor $\sqrt{n/b}$ vanishes in the $t$-th root.
@@ -359,7 +359,7 @@ rei-gossip-theorem-mixing: >-
 rei-gossip-theorem-floor:
   setting: >-
     The models obey $X_{t+1}=W_\varepsilon X_t+\varepsilon N\,\Xi_t$, with the errors $\xi_i$ as the rows of $\Xi_t$;
-    $u_k$ are the eigenvectors of $W$.
+    $u_k$ are orthonormal eigenvectors of $W$.
   idea: >-
     Each mode obeys a scalar linear recursion with noise. In the mode of the mean, with eigenvalue 1, the variances add
     up; in the others they form a convergent geometric series.
@@ -470,8 +470,8 @@ xu-sparse-memory:
     After step $t$ the matrix $H$ is constant, and both weights lose $\eta\lambda/H$ per step. CMD subtracts $\lambda$
     from $|q|$ once for each step from $t$ on, RDA once for each step from the start.
 xu-sparse-sparser: >-
-  Sum CMD's optimality conditions over the steps. The penalty removes at most $t\lambda$ from the sum of the gradients,
-  and RDA removes exactly that much or returns zero.
+  With constant $H$ or gradients of one sign, CMD's optimality conditions telescope. CMD shrinks the gradient sum by at
+  most $t\lambda$; RDA by exactly that, or to zero.
 xu-sparse-eta: >-
   A soft threshold scales with its argument and its threshold. Dividing either update by $\eta$ gives a recursion for
   $x_t/\eta$ that does not contain $\eta$.
@@ -490,8 +490,8 @@ xu-tern-best:
     With $j$ nonzero symbols, it is best to give them the signs of the $j$ largest coordinates. The error is then a
     parabola in $s$, with its minimum at $S_j/j$.
 xu-tern-facts: >-
-  At an optimum, neither dropping the smallest retained coordinate nor adding the next one increases $S_j^2/j$. These
-  two conditions put $s/2$ strictly between them; orthogonality holds because $s$ is a least-squares fit.
+  At an optimum, neither dropping the smallest retained coordinate nor adding the next one increases $S_j^2/j$. This
+  puts $s/2$ strictly between their magnitudes; orthogonality holds because $s$ is a least-squares fit.
 xu-tern-contraction:
   setting: >-
     A contraction has $\norm{v-Q(v)}^2\le c\,\norm v^2$ for all $v$, with $c<1$.
@@ -555,7 +555,7 @@ xu-regret-variance: >-
   $H_t$ depends on the noise of step $t$, so replace it by the smaller $H_{t-1}$, which does not. A second moment is
   then the variance plus the squared mean.
 xu-regret-4-3: >-
-  Start from the regret at the next iterate. Its sum over messages is at most $S_T$, and the Bregman terms are at most
+  Start from the bound at the next iterate. Its sum over messages is at most $2S_T$, and the Bregman terms are at most
   $\frac12D_\infty^2\operatorname{tr}H_T$.
 
 # Text classification
@@ -596,8 +596,8 @@ epb-unbiased: >-
 
 # Real gradients
 rg-waterfilling: >-
-  The informations $r_i$ about the coordinates sum to at most $bd$, and each error is at least $\sigma_i^24^{-r_i}$.
-  Minimising the sum with a Lagrange multiplier gives the water level.
+  Coordinate $i$ gets $r_i$ bits of information, with $\sum_ir_i\le bd$, and its mean squared error is at least
+  $\sigma_i^24^{-r_i}$. Minimising the sum with a Lagrange multiplier gives the water level.
 rg-dither: >-
   The code is $\lfloor z\rfloor$ plus a Bernoulli variable with mean $\varphi$, whose covariance with $U$ is
   $\varphi(1-\varphi)/2$. Expand the variance of $k-\beta U$.
