@@ -11,7 +11,7 @@ from nbformat.v4 import new_code_cell
 
 from dqlab.grading import autograder, executed, marking, masters, notebooks, outputs
 from tests.conftest import ROOT
-from tests.grading.test_marking import ATTACKS, BOOK, grade, without_scripts
+from tests.support.marking_pages import ATTACKS, BOOK, grade, without_scripts
 from tests.support.tiny import tiny
 
 PNG = "iVBORw0KGgo="
