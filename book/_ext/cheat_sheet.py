@@ -38,8 +38,8 @@ def methods() -> dict[str, list[Method]]:
     lossy = {"L": 1.0, "mu": 1 / KAPPA}
     omega = 1 / KEPT - 1  # the variance of RandK
     return {
-        "One worker, one server: factor a step": [
-            Method("gd", "gradient descent, 64 bits a number", r"\sigma=\frac{\kappa-1}{\kappa+1}", lambda: lin.gd_contraction_factor(KAPPA)),
+        "One worker, one server: factor per step": [
+            Method("gd", "gradient descent, 64 bits per number", r"\sigma=\frac{\kappa-1}{\kappa+1}", lambda: lin.gd_contraction_factor(KAPPA)),
             Method("nq_gd", "quantizes the gradient", r"\sigma+\frac{2\kappa}{\kappa+1}\rho2^{-R}", lambda: lin.nq_gd_contraction_factor(*at)),
             Method("ef_gd", "adds the last error to the next message", "root of a quadratic", lambda: lin.ef_gd_contraction_factor(*at)),
             Method("dq_gd", "takes the gradient where the errors cancel", r"\max\{\sigma,\rho2^{-R}\}", lambda: lin.dq_gd_contraction_factor(*at)),
@@ -53,13 +53,13 @@ def methods() -> dict[str, list[Method]]:
             Method("dq_momentum", "any of the three, at no price in bits", r"\max\{\sigma_{\mathrm M},2^{-R}\}", lambda: max(lin.tmm_contraction_factor(KAPPA), 2.0**-RATE)),
             Method("dq_adaptive", "adapts its increments; the code needs no constants", "converges if the worker does"),
         ],
-        f"{WORKERS} workers, one server: factor a step": [
+        f"{WORKERS} workers, one server: factor per step": [
             Method("nq_gd_workers", "each quantizes its gradient; bits by waterfilling", r"\sigma+\frac{2\kappa}{\kappa+1}\rho2^{-R}", lambda: lin.nq_gd_equal_workers_contraction_factor(KAPPA, WORKERS * RATE, WORKERS, rho)),
             Method("ef21_workers", "each quantizes what has changed", "largest eigenvalue of a matrix", lambda: lin.ef21_workers_contraction_factor([1.0] * WORKERS, 1 / KAPPA, [RATE] * WORKERS, rho)),
             Method("DIANA", "unbiased messages, less a memory", r"1-\min\{\eta\mu,\frac1{2(1+\omega)}\}", lambda: compressed.diana(**lossy, omega=omega, workers=WORKERS).factor),
             Method("EF21", "any contraction of what has changed", r"1-\eta\mu", lambda: compressed.ef21(**lossy, delta=KEPT).factor),
             Method("MARINA", "changes, and sometimes whole gradients", r"1-\eta\mu", lambda: compressed.marina(**lossy, omega=omega, chance=KEPT, workers=WORKERS).factor),
-            Method("MajorityVote", "a sign a coordinate", r"$\min_t\lVert\nabla f\rVert_1\le{}$ $\sqrt{2Ld\,(f(x_0)-f^*)/T}$"),
+            Method("MajorityVote", "one sign per coordinate", r"$\min_t\lVert\nabla f\rVert_1\le{}$ $\sqrt{2Ld\,(f(x_0)-f^*)/T}$"),
             Method("SGD", "mean of compressed gradients, heavy ball", "no bound here"),
             Method("AveragedSGD", "returns the mean of its iterates", "no bound here"),
             Method("Adam", "a step size per coordinate", "no bound here"),
@@ -77,7 +77,7 @@ def methods() -> dict[str, list[Method]]:
             Method("mirror_descent", "the same, in the geometry of the domain", r"\alpha_0\,\mathrm{radius}/\sqrt{(a-1)T}"),
         ],
         "Nodes that gossip, no server": [
-            Method("gossip", "averages with the neighbours", r"$\beta$ a round", lambda: reisizadeh.ring_beta(WORKERS)),
+            Method("gossip", "averages with the neighbours", r"$\beta$ per round", lambda: reisizadeh.ring_beta(WORKERS)),
             Method("choco_gossip", "the same, quantized, with a memory", r"$1-\frac{\omega}{82}(1-\beta)^2$, of squares"),
             Method("dsgd", "gossip and gradients, exact numbers", "to a neighbourhood of $x^*$"),
             Method("q_dsgd", "quantized models, fixed batches", r"$T^{-\delta}$, $\delta<\frac12$; not convex $T^{-1/3}$"),
@@ -103,7 +103,7 @@ def quantizers() -> list[tuple[Any, str, str]]:
     return [
         (q.Identity(DIM), "float64", "64d"),
         (q.Float32(DIM), "float32", "32d"),
-        (q.UniformScalar(2**RATE, DIM), "$K$ equal cells a coordinate", r"d\log_2K"),
+        (q.UniformScalar(2**RATE, DIM), "$K$ equal cells per coordinate", r"d\log_2K"),
         (q.InTurns(0.1, DIM), "some coordinates at a time", "Rd"),
         (q.Lattice("E8", 4, DIM), "nearest lattice point, modulo $s$ times the lattice", r"d\log_2s"),
         (q.Lattice("E8", 2, shape="ball"), "nearest lattice point in a ball, $d=8$", r"\log_2N"),
