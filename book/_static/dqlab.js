@@ -119,6 +119,9 @@
         if (name) button.setAttribute("aria-label", name);
       }
     }
+    for (const toggle of document.querySelectorAll(".bd-sidebar-primary li.has-children > details > summary")) {
+      toggle.setAttribute("aria-label", `Pages under ${toggle.closest("li").querySelector("a").textContent}`);
+    }
   }
 
   // The bibliography calls itself a list, but its entries are not list items.
