@@ -156,6 +156,8 @@ parts:
           - file: book/appendix/api-topics/experiments-xu-sparsity
           - file: book/appendix/api-topics/experiments-xu-text
           - file: book/appendix/api-topics/experiments-xu-tuning
+          - file: book/appendix/api-topics/planes-drawings
+      - file: book/appendix/api-coursework
+        sections:
           - file: book/appendix/api-topics/coursework-assignments
           - file: book/appendix/api-topics/coursework-challenge
-          - file: book/appendix/api-topics/planes-drawings
