@@ -9,7 +9,8 @@ import sysconfig
 
 WITHOUT_LOCK = (
     "The locked numba has no wheel for Intel Macs. Older versions do: "
-    'python3.13 -m venv .venv && .venv/bin/python -m pip install -e ".[book,grading]" && .venv/bin/jupyter lab book. '
+    'python3.13 -m venv .venv && .venv/bin/python -m pip install -e ".[book,grading]" && '
+    ".venv/bin/python book/workspace.py && .venv/bin/jupyter lab notebooks. "
     "Or use conda: conda env create -f environment.yml"
 )
 

@@ -23,7 +23,7 @@ from dqlab.quantizers import encode, receive
 
 
 class Signs(NamedTuple):
-    """The quantizer of the README."""
+    """The quantizer of CONTRIBUTING."""
 
     dim: int
 
