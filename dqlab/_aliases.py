@@ -30,6 +30,7 @@ _PATHS = {
     "_widgets": "explore._widgets",
     "algorithms.arguments": "algorithms._engine.arguments",
     "algorithms.averaged": "algorithms._engine.averaged",
+    "algorithms.baselines.parameters": "algorithms._engine.parameters",
     "algorithms.boxes": "algorithms._engine.invoke",
     "algorithms.decentralised": "algorithms._engine.decentralised",
     "algorithms.decentralised_run": "algorithms._engine.decentralised_run",

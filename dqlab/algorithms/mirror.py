@@ -63,7 +63,7 @@ def mirror_descent(
     setting = begin(oracle, quantizer, steps, x0, record)
     if not oracle.p <= 2:
         raise ValueError(f"oracle: expected p from 1 to 2, got p = {oracle.p:g}; dqlab.algorithms.psgd is for p >= 2")
-    a = mirror_exponent(oracle.p, oracle.dim) if exponent is None else float(exponent)
+    a = mirror_exponent(oracle.p, oracle.dim) if exponent is None else positive(exponent, "exponent")
     if not 1 < a <= 2:
         raise ValueError(f"exponent: expected a number above 1 and at most 2, got {exponent!r}")
     if stepsize is None:

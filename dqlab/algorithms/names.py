@@ -13,6 +13,7 @@ import numpy as np
 from .. import problems, quantizers
 from .._jit._generic import given_name
 from ..quantizers.contractions import find_contraction
+from ._engine.parameters import CHECKS
 from ._engine.run import ALGORITHMS, FLOAT_BITS
 from .any_momentum import dq_fixed_momentum, fixed_momentum
 from .baselines.differences import EF21SGDM, VRMARINA, GradientDifferences
@@ -118,6 +119,7 @@ def prescribe(method: Any, problem: Any, quantizer: Any = None, **given: Any) ->
     """
     method = find_method(method) if isinstance(method, str) else method
     if method in (EF21, DIANA, MARINA):
+        given = {name: check_given(value, name) for name, value in given.items()}
         each = quantizer if type(quantizer) in (list, tuple) else [quantizer]
         return prescribe_compressed(method, problem, [q or quantizers.Identity(problem.dim) for q in each], given)
     if method is ALGORITHMS["gd"]:
@@ -129,6 +131,10 @@ def prescribe(method: Any, problem: Any, quantizer: Any = None, **given: Any) ->
             f"stepsize: the library has no theorem that prescribes one for {given_name(method)}; give a number"
         )
     return {}
+
+
+def check_given(value: Any, name: str) -> Any:
+    return CHECKS[name](value, name) if name in CHECKS and not is_theory(value) else value
 
 
 def prescribe_compressed(method: type, problem: Any, each: list[Any], given: dict[str, Any]) -> dict[str, float]:

@@ -20,6 +20,11 @@ HAIR = 1 - 1e-9  # so that rounding never carries a point out of the code
 _Fields = namedtuple("_Fields", "lattice most dim radius reach")
 
 
+def check_lattice(lattice: object) -> None:
+    if not hasattr(lattice, "covering_radius"):
+        raise TypeError(f'lattice: expected a lattice, such as dq.lattices.named("E8"), got {lattice!r}')
+
+
 @quantizer
 class Ball(_Fields):
     """The nearest point of a lattice, for inputs in a ball, in ceil(log2 N) bits, N the number of points that the ball needs.
@@ -49,6 +54,7 @@ class Ball(_Fields):
     __slots__ = ()
 
     def __new__(cls, lattice, most):
+        check_lattice(lattice)
         most = _checks.integer(most, "most", 0)
         radius = HAIR * _reaches(lattice, _next_cost(lattice, most))
         if radius <= 0 or lattice.shells.count(most) < 2:

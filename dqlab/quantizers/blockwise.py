@@ -81,6 +81,8 @@ class Blockwise(_Fields):
             cls = build_interpreted(spare > 0)
         elif spare:
             cls = _Varying
+        elif cls.__module__ == __name__:  # `_replace` calls the subclass that the old inner quantizer needed
+            cls = Blockwise
         fields = not is_homogeneous(quantizer), *describe_domain(quantizer), head, spare, codes.dtype.type(0), wide
         return tuple.__new__(cls, (quantizer, dim, int(quantizer.dim), *fields))
 

@@ -44,6 +44,9 @@ class Codebook(_Fields):
             covering_radius = ball_covering_radius(points)
         return super().__new__(cls, points, _checks.positive(covering_radius, "covering_radius"))
 
+    def _list_stale(self, changed: set[str]) -> tuple[str, ...]:
+        return ("covering_radius",) if "points" in changed else ()
+
     @classmethod
     def hexagonal(cls, count):
         """About `count` points of the hexagonal lattice in the plane, those nearest to the centre of a triangle.

@@ -104,7 +104,7 @@ class Grid(_Fields):
 
     def writer(self, _, scale):
         """See ``blocks.send``. A ``Grid``: kernels on many cores take a quantizer apart and make it again of its fields."""
-        return Grid._make(self), scale, 2 * self.top + 1, None
+        return tuple.__new__(Grid, self), scale, 2 * self.top + 1, None
 
     reader = writer
 

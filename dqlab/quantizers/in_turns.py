@@ -54,10 +54,20 @@ class InTurns(_Fields):
             sent = min(dim, math.floor(rate * dim / math.log2(levels) * (1 + 1e-12)))
             while sent and radix_bits(sent, levels) > room:  # packed in words, letters take a little more than log2
                 sent -= 1
+        else:
+            levels = _checks.integer(levels, "levels", 2)
+            sent = _checks.integer(sent, "sent", 1)
+            if levels > MOST_LEVELS:
+                raise ValueError(f"levels: expected at most 2**30, got {levels}")
+            if sent > dim:
+                raise ValueError(f"sent: expected at most dim = {dim} coordinates, got {sent}")
         if sent < 1:
             raise ValueError(f"rate: {rate} bits per dimension are less than one bit for all {dim} coordinates")
         rate = sent * math.log2(levels) / dim  # the one that it has
         return super().__new__(cls, rate, dim, levels, sent)
+
+    def _list_stale(self, changed: set[str]) -> tuple[str, ...]:
+        return ("levels", "sent") if changed & {"rate", "dim"} and not changed & {"levels", "sent"} else ()
 
     randomised = False
 

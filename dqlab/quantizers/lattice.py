@@ -10,7 +10,7 @@ from .._jit._arrays import copy_to, sum_of_rows
 from .._jit._generic import jit
 from ..lattices import Cubic, named
 from ..lattices.verbs import LANES, coordinates_batch, nearest_batch, place_batch
-from .ball import HAIR, Ball, columns, shorten
+from .ball import HAIR, Ball, check_lattice, columns, shorten
 from .domains import within_ball
 from .own import quantizer
 from .uniform_scalar import UniformScalar
@@ -100,6 +100,7 @@ class Voronoi(_Fields):
     __slots__ = ()
 
     def __new__(cls, lattice, levels, dim=None):
+        check_lattice(lattice)
         dim = lattice.dim if dim is None else _checks.integer(dim, "dim", 1)
         if dim % lattice.dim:
             raise ValueError(f"dim: expected a multiple of {lattice.dim}, the dimension of {lattice.name}, got {dim}")

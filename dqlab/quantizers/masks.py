@@ -9,6 +9,7 @@ import numpy as np
 from .. import _checks
 from .._jit._arrays import copy_to
 from .._jit._generic import generic, given_name
+from .._jit.constructors import replace_unchecked
 from ..bits import (
     DecodeError,
     Message,
@@ -196,8 +197,8 @@ def part_of(quantizer, selected):
     """The quantizer of the selected coordinates alone."""
     if hasattr(quantizer, "tensors"):
         parts = np.split(selected, quantizer.tensors.cumsum()[:-1])
-        quantizer = quantizer._replace(tensors=np.array([part.sum() for part in parts]))
-    return quantizer._replace(dim=int(selected.sum()))
+        quantizer = replace_unchecked(quantizer, tensors=np.array([part.sum() for part in parts]))
+    return replace_unchecked(quantizer, dim=int(selected.sum()))  # a selection may be empty
 
 
 def put_back(quantizer, selected, codes):

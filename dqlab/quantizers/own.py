@@ -6,6 +6,7 @@ import functools
 from typing import Any
 
 from .._jit._generic import Verb, register_methods
+from .._jit.constructors import enforce_constructor
 from . import blocks, covering, domains, framing, masks, moments, rows, ternary, verbs
 
 VERBS = tuple(
@@ -21,8 +22,10 @@ def quantizer(cls: type | None = None, *, compiled: bool = True) -> Any:
 
     A message is what `encode` returns, integers below `alphabet`; from these three follow packing into real bits, every
     algorithm and every experiment. Any other verb of `dqlab.quantizers` can be a method, too: `length` if there is not one code a
-    coordinate, `sections` for codes of fixed width, `inside` for another domain than the unit ball, `covering_radius` if there is a
-    formula for it.
+    coordinate, `sections` for codes of fixed width, `covering_radius` if there is a formula for it.
+
+    The domain is every finite vector, unless the class has a method `inside`. Without one, a vector that is too long
+    for the codes is not reported, and `covering_radius` refers to the ball of radius `dynamic_range`, by default 1.
 
     Parameters
     ----------
@@ -42,6 +45,9 @@ def quantizer(cls: type | None = None, *, compiled: bool = True) -> Any:
           length of every message; `dqlab.quantizers.nbits` is that of the longest.
 
         A class that draws from `shared` sets ``keyed = True``: every method then gives it a fresh key in every step.
+
+        To check its parameters, derive the class from a NamedTuple and define ``__new__``. ``_replace``, ``_make`` and
+        ``copy.replace`` call it too, with the fields or properties that have the names of its parameters.
     compiled : bool
         Whether numba compiles `encode` and `decode`. With False they may use all of Python, and runs take longer.
 
@@ -91,6 +97,7 @@ def quantizer(cls: type | None = None, *, compiled: bool = True) -> Any:
                 f"quantizer: {cls.__name__} has no {name}; expected a NamedTuple with dim, encode and decode"
             )
     register_methods(cls, VERBS, compiled)
+    enforce_constructor(cls)
     has_overflows = any(base in domains.overflows.classes for base in cls.__mro__[:-1])
     if not compiled and "inside" in vars(cls) and not has_overflows:
         domains.overflows.register(cls, False)(is_outside)  # the default is compiled, and cannot call this `inside`

@@ -78,6 +78,9 @@ class TernGrad(_Fields):
         clip = np.inf if clip is None or clip == np.inf else _checks.positive(clip, "clip")
         return super().__new__(cls, dim, float(scaler), clip, tensor_sizes(tensors, dim))
 
+    def _list_stale(self, changed: set[str]) -> tuple[str, ...]:
+        return ("tensors",) if self.tensors.size == 1 else ()
+
     def __repr__(self):
         scaler = "max" if self.scaler == np.inf else "l2"
         clip = None if self.clip == np.inf else self.clip

@@ -67,6 +67,9 @@ class Threshold(_Fields):
             rule = _checks.choice(rule, "rule", RULES) == "exact"
         return super().__new__(cls, dim, bool(rule), tensor_sizes(tensors, dim))
 
+    def _list_stale(self, changed: set[str]) -> tuple[str, ...]:
+        return ("tensors",) if self.tensors.size == 1 else ()
+
     def __repr__(self):
         tensors = None if self.tensors.size == 1 else self.tensors.tolist()
         return f"Threshold(dim={self.dim}, rule={self.rule!r}, tensors={tensors})"

@@ -99,7 +99,7 @@ def test_methods_are_held_to_theirs():
     assert report and "After 300 steps" in report.measured[0]
     assert "with dqlab.transmit" in broken(Silent(0.05))["The workers send at least one bit."]
     assert "first iterate is [0. 0." in broken(Elsewhere(0.05))["The run starts at x0."]
-    assert "after 1 steps the iterate is" in broken(algorithms.EF21(np.inf))["The iterates are finite."]
+    assert "after 1 steps the iterate is" in broken(algorithms.EF21(1e308))["The iterates are finite."]
 
 
 WORKERS = dq.problems.DecentralisedQuadratics.planted(dq.stream(0, "problem"), nodes=4, dim=5, spread=1.0)

@@ -8,9 +8,11 @@ from typing import Any
 from ..._jit._arrays import copy_to
 from ..._jit._borrowing import borrowed
 from ..._jit._generic import generic, jit
+from ..._jit.constructors import enforce_constructor
 from ..._jit.signals import START, poll_signals
 from ...problems import gradient, value
 from ...problems.minimiser import distance_to_minimiser
+from .parameters import register_checks
 from .run import SlopeTrace, Trace, norm
 from .wire import transmit, transmit_exactly
 
@@ -79,6 +81,8 @@ def method(cls: type | None = None, *, compiled: bool = True) -> Any:
         - ``step(self, problem, t, state, wire)``: the tuple after one more step. ``dqlab.transmit(wire, t, u)`` sends a vector from
           the worker to the server and returns what arrives. A step may also make local steps, and call
           `dqlab.sample_workers`, `dqlab.draw_gradient`, `dqlab.broadcast`, `dqlab.exchange` and `dqlab.mix`.
+
+        To check its parameters, derive the class from a NamedTuple and define ``__new__``; ``_replace`` calls it too.
     compiled : bool
         Whether numba compiles them. With False they may use all of Python, and runs take longer.
 
@@ -115,4 +119,7 @@ def method(cls: type | None = None, *, compiled: bool = True) -> Any:
             raise TypeError(f"method: {cls.__name__} has no {verb.__name__}; expected a NamedTuple with first and step")
         function = vars(cls)[verb.__name__]
         verb.register(cls, compiled)(jit(function, forceinline=True, inner=True) if compiled else function)
+    enforce_constructor(cls)
+    if cls.__module__.startswith("dqlab."):  # in a user's class the same names may have other ranges
+        register_checks(cls)
     return cls

@@ -12,12 +12,11 @@ from ...problems.minibatches import count_batches, exact_gradient, gradient_chan
 from ...quantizers import nbits
 from .._engine.links import broadcast
 from .._engine.method import method, transmit
+from .._engine.parameters import check_parameters
 from .._engine.preparation import count_gradients, prepare
 from .floats import transmit_floats
-from .parameters import check_parameters, register_checks
 
 
-@register_checks
 @method
 class GradientDifferences(NamedTuple):
     """Compressed gradient differences with heavy-ball momentum: `DIANA` as Mishchenko et al. (2019) state it.
@@ -61,7 +60,6 @@ class GradientDifferences(NamedTuple):
         return x - self.stepsize * broadcast(wire, t, g) + self.momentum * (x - before), x, memories
 
 
-@register_checks
 @method
 class EF21SGDM(NamedTuple):
     """`EF21` on a moving average of every worker's stochastic gradients (Fatkhullin, Tyurin and Richtarik, 2023).

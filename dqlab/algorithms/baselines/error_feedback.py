@@ -10,10 +10,8 @@ from ..._jit._arrays import copy_to
 from ...problems import worker_gradient, workers
 from .._engine.links import broadcast
 from .._engine.method import method, transmit
-from .parameters import register_checks
 
 
-@register_checks
 @method
 class ErrorFeedback(NamedTuple):
     """Error feedback for K workers (Seide et al., 2014; Stich, Cordonnier and Jaggi, 2018).
@@ -55,7 +53,6 @@ class ErrorFeedback(NamedTuple):
         return x - self.stepsize * broadcast(wire, t, g) + self.momentum * (x - before), x, errors
 
 
-@register_checks
 @method
 class WorkerDQGD(NamedTuple):
     """DQ-GD, Algorithm 1 of Lin et al., run by every worker with its own error.

@@ -10,8 +10,8 @@ from ..._jit._generic import jit
 from ...problems import worker_gradient, workers
 from .._engine.links import broadcast, sample_workers
 from .._engine.method import method, transmit
+from .._engine.parameters import check_parameters
 from .._engine.preparation import count_gradients, prepare
-from .parameters import check_parameters, register_checks
 from .sgd import step_adam
 
 
@@ -78,7 +78,6 @@ class LocalSGD(NamedTuple):
 FedAvg = LocalSGD
 
 
-@register_checks
 @method
 class DiLoCo(NamedTuple):
     """DiLoCo (Douillard et al., 2023): local steps of AdamW, and Nesterov momentum on the server.

@@ -12,10 +12,10 @@ from ..._jit._generic import jit
 from ...problems import worker_gradient, workers
 from ...quantizers import Identity
 from .._engine.method import method
+from .._engine.parameters import check_parameters
 from .._engine.preparation import prepare
 from .._engine.timing import code_vector
 from .floats import broadcast_floats, transmit_floats
-from .parameters import check_parameters
 
 
 @method

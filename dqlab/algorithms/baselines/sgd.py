@@ -10,7 +10,6 @@ from ..._jit._generic import generic, jit
 from ...problems import worker_gradient, workers
 from .._engine.links import broadcast
 from .._engine.method import method, transmit
-from .parameters import register_checks
 
 
 @generic(inner=True)
@@ -38,7 +37,6 @@ def step_adam(method, count, g, mean, square):
     return direction
 
 
-@register_checks
 @method
 class SGD(NamedTuple):
     """Descent along the mean of compressed gradients, with heavy-ball momentum.
@@ -74,7 +72,6 @@ class SGD(NamedTuple):
         return x - self.stepsize * average_gradients(wire, problem, t, x) + self.momentum * (x - before), x
 
 
-@register_checks
 @method
 class AveragedSGD(NamedTuple):
     """`SGD` without momentum whose answer is the mean of its iterates x_0, ..., x_{t-1}.
@@ -104,7 +101,6 @@ class AveragedSGD(NamedTuple):
         return average + (x - average) / (t + 1), x - self.stepsize * average_gradients(wire, problem, t, x)
 
 
-@register_checks
 @method
 class Adam(NamedTuple):
     """Adam (Kingma and Ba, 2014) on the mean of compressed gradients.

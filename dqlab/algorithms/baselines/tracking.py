@@ -10,10 +10,8 @@ from ..._jit._arrays import copy_to
 from ...problems import worker_gradient
 from .._engine.links import exchange, mix
 from .._engine.method import method
-from .parameters import register_checks
 
 
-@register_checks
 @method
 class GradientTracking(NamedTuple):
     """Gradient tracking, or DIGing (Nedic, Olshevsky and Shi, 2017), with compressed differences.

@@ -1,0 +1,72 @@
+"""Check the parameters of the library's methods, and give each one type, so that a method is compiled once.
+
+A name means the same in every class. Fields are checked when a run starts, not when the instance is made: until then
+they may hold ``"theory"``, or a placeholder for a step size that `dqlab.compare` will tune.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+
+from ... import _checks
+from .preparation import prepare
+
+
+def check_decay(value: object, name: str) -> float:
+    if (decay := _checks.positive(value, name, zero=True)) >= 1:
+        raise ValueError(f"{name}: expected a number in [0, 1), got {value}")
+    return decay
+
+
+def check_fraction(value: object, name: str) -> float:
+    if (fraction := _checks.positive(value, name)) > 1:
+        raise ValueError(f"{name}: expected a number in (0, 1], got {value}")
+    return fraction
+
+
+def check_exponent(value: object, name: str) -> float:
+    if not 1 < (exponent := _checks.positive(value, name)) <= 2:
+        raise ValueError(f"{name}: expected a number in (1, 2], got {value}")
+    return exponent
+
+
+def check_schedule(value: object, name: str) -> np.ndarray:
+    """A positive number for every step."""
+    schedule = _checks.vector(value, name)
+    if (schedule <= 0).any():
+        raise ValueError(f"{name}: expected numbers > 0, got {schedule.min()}")
+    return schedule
+
+
+CHECKS: dict[str, Callable[[Any, str], object]] = {
+    **dict.fromkeys(["stepsize", "outer_stepsize", "eps", "bits_per_step", "increment"], _checks.positive),
+    **dict.fromkeys(["momentum", "outer_momentum", "beta1", "beta2"], check_decay),
+    **dict.fromkeys(["memory", "chance", "epsilon", "gamma", "mixing"], check_fraction),
+    **dict.fromkeys(
+        ["local_steps", "participants", "rank", "levels", "sent"], functools.partial(_checks.integer, low=1)
+    ),
+    **dict.fromkeys(["weight_decay", "lookahead"], functools.partial(_checks.positive, zero=True)),
+    "exponent": check_exponent,
+    "patience": functools.partial(_checks.integer, low=2),
+}
+
+
+def check_parameters(method: Any, *context: object) -> Any:
+    """The method with checked fields, also in a method that it wraps; `context` is the rest of what `prepare` takes."""
+    fields = method._asdict()
+    checks = {name: CHECKS[name] for name in fields if name in CHECKS}
+    if "ndarray" in str(getattr(type(method), "__annotations__", {}).get("stepsize")):
+        checks["stepsize"] = check_schedule
+    checked = {name: check(fields[name], name) for name, check in checks.items()}
+    wrapped = {name: prepare(value, *context) for name, value in fields.items() if prepare.has(value)}
+    return method._replace(**checked, **wrapped)
+
+
+def register_checks(cls: type) -> type:
+    """Class decorator: `dqlab.run` checks the fields of this method. `dqlab.method` applies it to the library's."""
+    prepare.register(cls)(check_parameters)
+    return cls
