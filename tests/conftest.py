@@ -14,6 +14,7 @@ ROOT = Path(__file__).resolve().parents[1]
 if str(ROOT) not in sys.path:
     sys.path.insert(0, str(ROOT))
 sys.path.insert(0, str(ROOT / "book" / "_ext"))
+os.environ["DQLAB_OFFLINE"] = "1"  # notebooks and other subprocesses inherit it
 
 passed, not_passed, graders, seconds = set(), {}, [], Counter()
 

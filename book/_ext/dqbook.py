@@ -124,6 +124,7 @@ def own_version():
 
 def setup(app):
     os.environ["DQLAB_BOOK"] = "1"  # explore() then writes plain HTML
+    os.environ["DQLAB_OFFLINE"] = "1"
     app.add_config_value("dqbook_draft", False, "")
     app.connect("config-inited", add_slides)
     app.connect("config-inited", drop_thebe, priority=900)

@@ -64,7 +64,8 @@ def run(notebook: NotebookNode, folder: Path) -> float:
 def environment() -> dict[str, str]:
     """What a chapter's kernel finds: this checkout's library, and the word that a book is being built."""
     path = os.pathsep.join([str(kept.ROOT), *filter(None, [os.environ.get("PYTHONPATH")])])
-    return {**os.environ, "PYTHONPATH": path, "DQLAB_BOOK": "1", "PYDEVD_DISABLE_FILE_VALIDATION": "1"}
+    switches = dict.fromkeys(["DQLAB_BOOK", "DQLAB_OFFLINE", "PYDEVD_DISABLE_FILE_VALIDATION"], "1")
+    return {**os.environ, "PYTHONPATH": path, **switches}
 
 
 def execute(path: Path) -> Ran:

@@ -2,6 +2,7 @@
 
 ``load(name)`` looks in the folder ``$DQLAB_DATA``, then in the user's cache, and downloads what is in neither. Every file is
 checked against its checksum, wherever it was found. Embedded sets come with a dependency and need no file.
+``DQLAB_OFFLINE=1`` in the environment forbids downloads: a missing file then raises `DataUnavailable`.
 ``read(path, target=...)`` reads your own file into the same kind of object.
 """
 

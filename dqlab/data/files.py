@@ -62,6 +62,11 @@ def verify(path, file):
         )
 
 
+def is_offline() -> bool:
+    """Whether $DQLAB_OFFLINE forbids downloads. A value that is not understood does."""
+    return os.environ.get("DQLAB_OFFLINE", "").strip().lower() not in ("", "0", "false", "no", "off")
+
+
 def download(name, file):
     """Get the file into the cache, and those beside it, as (file, path)."""
     import pooch
@@ -71,6 +76,11 @@ def download(name, file):
     place = f"as {file.name}, into {cache()} or into a folder whose path is in the environment variable DQLAB_DATA"
     if file.url is None:
         raise DataUnavailable(f"{name} is in no folder here and has no address to download it from. Put it, {place}")
+    if is_offline():
+        raise DataUnavailable(
+            f"{name} is in no folder here, and the environment variable DQLAB_OFFLINE forbids downloads. Unset it, or "
+            f"get {file.url} in some other way and put it, {place}"
+        )
     try:
         path = pooch.retrieve(
             file.url,

@@ -49,7 +49,8 @@ def load(name):
     ValueError
         If the name is unknown, or a file does not have its checksum.
     DataUnavailable
-        If the set is in no folder and cannot be downloaded; the message says which file to put where.
+        If the set is in no folder and cannot be downloaded, or ``DQLAB_OFFLINE=1`` forbids that; the message says
+        which file to put where.
 
     Examples
     --------

@@ -227,7 +227,16 @@ def environment(student, caches, home):
     dict
     """
     threads = ("OMP", "OPENBLAS", "MKL", "NUMBA", "NUMEXPR", "VECLIB_MAXIMUM")
-    kept = ("PATH", "LANG", "LC_ALL", "SYSTEMROOT", "DQLAB_DATA", "NUMBA_DISABLE_JIT", "NUMBA_CPU_NAME")
+    kept = (
+        "PATH",
+        "LANG",
+        "LC_ALL",
+        "SYSTEMROOT",
+        "DQLAB_DATA",
+        "DQLAB_OFFLINE",
+        "NUMBA_DISABLE_JIT",
+        "NUMBA_CPU_NAME",
+    )
     return {
         **{name: os.environ[name] for name in kept if name in os.environ},
         **{f"{library}_NUM_THREADS": "1" for library in threads},

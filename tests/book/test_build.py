@@ -107,11 +107,13 @@ def test_only_the_last_states_of_a_chapter_are_kept_and_all_other_chapters(house
     assert kept.find(path) and kept.find(other)
 
 
-def test_chapters_run_side_by_side_and_one_that_fails_is_explained(house, capfd):
-    good = write_chapter(house, "part/one", "import os", "print(1 + 1, os.environ['DQLAB_BOOK'])")
+def test_chapters_run_side_by_side_and_one_that_fails_is_explained(house, capfd, monkeypatch):
+    monkeypatch.delenv("DQLAB_OFFLINE")  # the build sets it itself
+    show = "print(1 + 1, os.environ['DQLAB_BOOK'], os.environ['DQLAB_OFFLINE'])"
+    good = write_chapter(house, "part/one", "import os", show)
     wrong = write_chapter(house, "part/two", "x = 0", "# why\n1 / x", "print('never')")
     done = {ran.path: ran for ran in running.side_by_side([wrong, good])}
-    assert kept.load(good, kept.find(good)).cells[2].outputs[0].text == "2 1\n"
+    assert kept.load(good, kept.find(good)).cells[2].outputs[0].text == "2 1 1\n"
     assert done[good].processor > 0 and not done[good].problem
     assert not [
         child for child in psutil.Process().children(recursive=True) if "ipykernel" in " ".join(child.cmdline())

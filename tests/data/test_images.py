@@ -109,6 +109,7 @@ def test_a_set_of_two_files_needs_both(home, monkeypatch):
 
 
 def test_both_files_are_downloaded(tmp_path, monkeypatch):
+    monkeypatch.delenv("DQLAB_OFFLINE")
     monkeypatch.delenv("DQLAB_DATA", raising=False)
     monkeypatch.setattr(files, "cache", lambda: tmp_path / "cache")
     (tmp_path / "www").mkdir()

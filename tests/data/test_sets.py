@@ -1,5 +1,6 @@
 """Data sets: found in a folder or the cache, downloaded otherwise, checked always; text that every machine has; text made to order."""
 
+import contextlib
 import functools
 import hashlib
 import io
@@ -123,26 +124,46 @@ def test_npz_and_svmlight_are_read(home, monkeypatch):
         assert np.array_equal(found.X.toarray(), MATRIX.toarray()) and found.y.tolist() == [-1, 1, -1]
 
 
-def test_no_network_says_which_file_to_put_where(home):
+def test_the_tests_forbid_downloads_and_the_error_says_which_file_to_put_where(home):
     with pytest.raises(data.DataUnavailable) as caught:
         data.load("ash331")
     message = str(caught.value)
     assert isinstance(caught.value, OSError)
     for part in ("https://sparse.tamu.edu/MM/HB/ash331.tar.gz", "as ash331.tar.gz", str(home[1]), "DQLAB_DATA"):
         assert part in message
+    assert "DQLAB_OFFLINE forbids downloads. Unset it" in message
     assert not (home[1] / "ash331.tar.gz").exists()
+
+
+@pytest.mark.parametrize(("setting", "forbidden"), [("1", True), ("True", True), ("0", False), ("", False)])
+def test_the_setting_decides_whether_an_available_file_is_downloaded(tmp_path, monkeypatch, setting, forbidden):
+    monkeypatch.delenv("DQLAB_DATA", raising=False)
+    monkeypatch.setenv("DQLAB_OFFLINE", setting)
+    monkeypatch.setattr(files, "cache", lambda: tmp_path / "cache")
+    content = archive("ash331", **{"": matrix_market(MATRIX)})
+    (tmp_path / "ash331.tar.gz").write_bytes(content)
+    server, address = serve(tmp_path)
+    try:
+        small(monkeypatch, "ash331", {"ash331.tar.gz": (content, f"{address}/ash331.tar.gz")})
+        with pytest.raises(data.DataUnavailable, match="DQLAB_OFFLINE") if forbidden else contextlib.nullcontext():
+            data.load("ash331")
+    finally:
+        server.shutdown()
+        server.server_close()
+    assert (tmp_path / "cache" / "ash331.tar.gz").exists() != forbidden
 
 
 def test_download_is_kept_and_checked(tmp_path, monkeypatch):
     cache = tmp_path / "cache"
     monkeypatch.delenv("DQLAB_DATA", raising=False)
+    monkeypatch.delenv("DQLAB_OFFLINE")
     monkeypatch.setattr(files, "cache", lambda: cache)
     (tmp_path / "www").mkdir()
     content = archive("ash331", **{"": matrix_market(MATRIX)})
     server, address = serve(tmp_path / "www")
     try:
         small(monkeypatch, "ash331", {"ash331.tar.gz": (content, f"{address}/ash331.tar.gz")})
-        with pytest.raises(data.DataUnavailable, match="404"):
+        with pytest.raises(data.DataUnavailable, match="404.*as ash331.tar.gz, into .*DQLAB_DATA"):
             data.load("ash331")
         (tmp_path / "www" / "ash331.tar.gz").write_bytes(content + b"changed")
         with pytest.raises(ValueError, match="(?i)hash|sha256"):
@@ -155,6 +176,12 @@ def test_download_is_kept_and_checked(tmp_path, monkeypatch):
         server.shutdown()
         server.server_close()
     assert data.load("ash331").X.shape == (3, 2)  # from the cache: the server is gone
+    monkeypatch.setenv("DQLAB_OFFLINE", "1")
+    assert data.load("ash331").X.shape == (3, 2)
+    monkeypatch.delenv("DQLAB_OFFLINE")
+    (cache / "ash331.tar.gz").unlink()
+    with pytest.raises(data.DataUnavailable, match="cannot be downloaded .*as ash331.tar.gz, into .*DQLAB_DATA"):
+        data.load("ash331")
 
 
 @pytest.mark.parametrize(("name", "hint"), [("ash33l", "'ash331'"), ("Mushroom", "'mushrooms'"), (7, "Known sets")])
