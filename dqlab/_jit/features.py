@@ -47,7 +47,7 @@ FEATURES = {
         "large kernels take longer to compile",
         (
             "library:_final_module",
-            "library:_reload_init",  # from numba 0.63 on
+            "library:_reload_init",
             "library:_shared_module",
             "library:get_defined_functions",
             "numba.core.funcdesc:FunctionDescriptor.llvm_cfunc_wrapper_name",
@@ -76,6 +76,8 @@ FEATURES = {
     "borrowing": Feature("hot loops count references to arrays", ("array:meminfo",)),
     "fingerprints": Feature("each run takes longer to start", ("numba._dispatcher:compute_fingerprint",)),
 }
+# Supported releases of numba that are older than a name. Their users can do nothing about it, so they get no warning.
+INTRODUCED = {"library:_reload_init": (0, 63)}
 
 
 def has(feature: str) -> bool:
@@ -84,7 +86,7 @@ def has(feature: str) -> bool:
 
 
 def use(feature: str) -> bool:
-    """Return whether a feature is available, and warn, once per process, if numba lacks one of its names."""
+    """Return whether a feature is available, and warn, once per process, if numba has lost one of its names."""
     if not has(feature) and not _is_switched_off():
         _warn_once()
     return has(feature)
@@ -127,10 +129,17 @@ def _find_owner(owner: str) -> Any:
     return importlib.import_module(owner)
 
 
+def _is_lost(name: str) -> bool:
+    """Whether a name is missing that this release of numba should have."""
+    return not _exists(name) and numba.version_info.short >= INTRODUCED.get(name, (0, 0))
+
+
 @functools.cache
 def _warn_once() -> None:
-    lost = [feature for key, feature in FEATURES.items() if not has(key)]
-    names = sorted({name.split(":")[1] for feature in lost for name in feature.names if not _exists(name)})
+    lost = [feature for feature in FEATURES.values() if any(map(_is_lost, feature.names))]
+    if not lost:
+        return
+    names = sorted({name.split(":")[1] for feature in lost for name in feature.names if _is_lost(name)})
     message = (
         f"numba {numba.__version__} has no {', '.join(names)}, so dqlab falls back to public features: "
         f"{'; '.join(feature.cost for feature in lost)}. Results are the same."

@@ -100,9 +100,16 @@ def test_without_a_private_name_results_are_the_same_and_one_warning_names_it(na
     shutil.rmtree(copy)
 
 
-def test_the_installed_numba_caches_and_warns_only_if_it_is_older_than_0_63(tmp_path):
-    hits, warnings = run_every_feature(tmp_path)
-    assert (hits, len(warnings)) == (0, numba.version_info.short < (0, 63))
+def test_a_name_that_an_older_numba_never_had_causes_no_warning(tmp_path):
+    copy = copy_numba_without("_reload_init", tmp_path)
+    with (copy / "__init__.py").open("a") as file:
+        file.write("\nversion_info = version_info._replace(short=(0, 61))\n")
+    assert run_every_feature(tmp_path) == (0, [])
+    shutil.rmtree(copy)
+
+
+def test_the_installed_numba_caches_without_a_warning(tmp_path):
+    assert run_every_feature(tmp_path) == (0, [])
     assert run_every_feature(tmp_path) == (1, [])
 
 
