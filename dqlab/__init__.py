@@ -42,6 +42,7 @@ if TYPE_CHECKING:
         streams,
         testing,
         theory,
+        torch,
         workbench,
     )
     from ._jit._generic import generic, jit
@@ -135,4 +136,4 @@ def __getattr__(name: str) -> Any:
 
 
 def __dir__() -> list[str]:
-    return sorted({*globals(), *__all__})
+    return sorted({*globals(), *__all__, "torch"})  # not in __all__: `import *` must work without PyTorch

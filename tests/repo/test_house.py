@@ -124,6 +124,7 @@ from numba.core import event
 with event.install_recorder("numba:compile") as compiled:
     import dqlab
     assert "dqlab.quantizers" not in sys.modules
+    assert "torch" in dir(dqlab) and "torch" not in sys.modules
     for name in "bits streams quantizers problems lattices networks clock algorithms".split():
         importlib.import_module(f"dqlab.{name}")
     heavy = {"matplotlib", "pandas", "sklearn", "dask", "distributed", "IPython", "ipywidgets", "jupyter_book"}
