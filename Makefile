@@ -93,12 +93,12 @@ lab: $(LAB) ## open your own copies of the chapters and assignments, in notebook
 bench: $(TEST) ## run the benchmarks
 	@for file in benchmarks/bench_*.py; do echo "== $$file"; $(BIN)/python $$file || exit 1; done
 
-assignments: $(GRADE) ## students' notebooks, graders, solutions and handouts from the masters (TERM=2027: a new edition)
+assignments: $(GRADE) ## students' notebooks, graders, solutions and handouts from the masters (TERM=2027: a new term, which is stored)
 	@$(BIN)/python -m dqlab.grading.assignments $(NAMES) $(if $(filter command,$(origin TERM)),--term "$(TERM)")
 
-grade: $(GRADE) ## grade a folder: SUBMISSIONS=dir OUT=dir [ASSIGNMENT=name] [ROSTER=csv] [COLUMN=title] [OUT_OF=points] [DUE=time] [TIME=120] [MEMORY=4] [JOBS=2]
+grade: $(GRADE) ## grade a folder: SUBMISSIONS=dir OUT=dir [ASSIGNMENT=name] [ROSTER=csv] [COLUMN=title] [OUT_OF=points] [FULL_MARKS=points] [DUE=time] [TIME=120] [MEMORY=4] [JOBS=2]
 	@test -n "$(SUBMISSIONS)" -a -n "$(OUT)" || { echo "Say what to grade and where to: make grade SUBMISSIONS=dir OUT=dir [ASSIGNMENT=name] [ROSTER=csv]"; exit 2; }
-	@$(BIN)/python -m dqlab.grading.grade --submissions "$(SUBMISSIONS)" --out "$(OUT)" $(if $(ASSIGNMENT),--assignment "$(ASSIGNMENT)") $(if $(ROSTER),--roster "$(ROSTER)") $(if $(COLUMN),--column "$(COLUMN)") $(if $(OUT_OF),--out-of "$(OUT_OF)") $(if $(TIME),--time $(TIME)) $(if $(MEMORY),--memory $(MEMORY)) $(if $(DUE),--due "$(DUE)") $(if $(JOBS),--jobs $(JOBS))
+	@$(BIN)/python -m dqlab.grading.grade --submissions "$(SUBMISSIONS)" --out "$(OUT)" $(if $(ASSIGNMENT),--assignment "$(ASSIGNMENT)") $(if $(ROSTER),--roster "$(ROSTER)") $(if $(COLUMN),--column "$(COLUMN)") $(if $(OUT_OF),--out-of "$(OUT_OF)") $(if $(FULL_MARKS),--full-marks "$(FULL_MARKS)") $(if $(TIME),--time $(TIME)) $(if $(MEMORY),--memory $(MEMORY)) $(if $(DUE),--due "$(DUE)") $(if $(JOBS),--jobs $(JOBS))
 
 leaderboard: $(GRADE) ## score the challenge: SUBMISSIONS=dir OUT=dir [SECRET_FILE=file] [JOBS=1]
 	@test -n "$(SUBMISSIONS)" -a -n "$(OUT)" || { echo "Say whom to score and where to: make leaderboard SUBMISSIONS=dir OUT=dir [SECRET_FILE=file]"; exit 2; }
