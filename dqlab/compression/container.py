@@ -1,89 +1,106 @@
-"""The bytes of `dqlab.compress`, format 1. Integers are little-endian.
+"""The bytes of `dqlab.compress`, format 2. Integers are little-endian.
 
 ==========  =================================================================================
 4 bytes     ``DQZ`` and the format
 1 byte      1 if unbiased, else 0
 8 bytes     the key of the dither
-20 bytes    the lengths of the three parts that follow, in 4, 8 and 8 bytes
+28 bytes    the lengths of the four parts that follow, in 4, 8, 8 and 8 bytes
 part        the description of the arrays, as JSON, deflated
 part        the arrays of integers and bool, and one entry of every constant array, deflated
-part        one message of `EntropyCoded` for all other floats, in the order of the description
+part        one message of `EntropyCoded` for the lossy floats
+part        the exact arrays of floats, followed by the outliers of the lossy ones, deflated
 4 bytes     CRC-32 of everything before
 ==========  =================================================================================
+
+Within a part, arrays are in the order of the description. Format 1 has neither the last part nor its length.
 """
 
 from __future__ import annotations
 
-import json
 import struct
 import zlib
-from typing import Any, NamedTuple
+from collections.abc import Iterator
+from typing import NamedTuple
 
 from ..bits import DecodeError
 
-MAGIC, FORMAT = b"DQZ", 1
-HEAD = struct.Struct("<3sB?QIQQ")
-OVERHEAD = HEAD.size + 4
-MOST_DESCRIPTION = 1 << 22  # bytes of JSON: about 50,000 named arrays
+MAGIC = b"DQZ"
+FORMAT = 2
+HEADS = {1: struct.Struct("<3sB?QIQQ"), 2: struct.Struct("<3sB?QIQQQ")}
+CHECKSUM_BYTES = 4
+OVERHEAD = HEADS[FORMAT].size + CHECKSUM_BYTES
+INFLATE_STEP = 1 << 12  # bytes; deflate expands by at most 1032, so a piece has about 4 MB at most
+
+Bytes = bytes | memoryview
 
 
 class Parts(NamedTuple):
     unbiased: bool
     key: int
-    description: Any
-    exact: Any
-    message: Any
+    description: Bytes
+    integers: Bytes
+    message: Bytes
+    exact: Bytes = b""
 
 
 def join_parts(parts: Parts) -> bytes:
-    body = b"".join([HEAD.pack(MAGIC, FORMAT, parts.unbiased, parts.key, *map(len, parts[2:])), *parts[2:]])
-    return body + zlib.crc32(body).to_bytes(4, "little")
+    head = HEADS[FORMAT].pack(MAGIC, FORMAT, parts.unbiased, parts.key, *map(len, parts[2:]))
+    body = b"".join([head, *parts[2:]])
+    return body + zlib.crc32(body).to_bytes(CHECKSUM_BYTES, "little")
 
 
 def split_parts(data: memoryview) -> Parts:
     """The inverse of `join_parts`, which says what is wrong with any other bytes."""
     if not MAGIC.startswith(bytes(data[:3])):
         raise DecodeError("data: these bytes were not written by dq.compress")
-    if len(data) > 3 and data[3] != FORMAT:
-        raise DecodeError(f"data: has format {data[3]}, and this dqlab reads format {FORMAT}; it is damaged or newer")
-    if len(data) < OVERHEAD:
+    version = data[3] if len(data) > 3 else FORMAT
+    if version not in HEADS:
+        raise DecodeError(f"data: has format {version}, and this dqlab reads 1 to {FORMAT}; it is damaged or newer")
+    head = HEADS[version]
+    if len(data) < head.size + CHECKSUM_BYTES:
         raise DecodeError(f"data: truncated after {len(data)} bytes")
-    _, _, unbiased, key, first, second, third = HEAD.unpack_from(data)
-    if len(data) != (size := OVERHEAD + first + second + third):
+    _, _, unbiased, key, *lengths = head.unpack_from(data)
+    size = head.size + sum(lengths) + CHECKSUM_BYTES
+    if len(data) != size:
         cause = "truncated" if len(data) < size else "followed by other bytes"
         raise DecodeError(f"data: has {len(data)} bytes and announces {size}; it is {cause}, or damaged")
-    if zlib.crc32(data[:-4]) != int.from_bytes(data[-4:], "little") or key >> 63:
+    if zlib.crc32(data[:-CHECKSUM_BYTES]) != int.from_bytes(data[-CHECKSUM_BYTES:], "little") or key >> 63:
         raise DecodeError("data: the checksum does not match; it is damaged")
-    body = data[HEAD.size : -4]
-    return Parts(unbiased, key, body[:first], body[first : first + second], body[first + second :])
+    parts = []
+    start = head.size
+    for length in lengths:
+        parts.append(data[start : start + length])
+        start += length
+    return Parts(unbiased, key, *parts)
 
 
 def deflate(data: bytes) -> bytes:
     return zlib.compress(data, wbits=-15) if data else b""
 
 
-def inflate(data: Any, most: int) -> bytes:
-    """The inverse of `deflate`, if that has at most `most` bytes."""
+def inflate(data: Bytes) -> bytes:
+    """The inverse of `deflate`. Untrusted data must pass `measure_inflated` first."""
+    return zlib.decompress(data, wbits=-15) if len(data) else b""
+
+
+def measure_inflated(data: Bytes, most: int) -> int:
+    """The length of ``inflate(data)``, or some length above `most`, found in constant memory."""
+    length = 0
+    for piece in inflate_pieces(data):
+        length += len(piece)
+        if length > most:
+            break
+    return length
+
+
+def inflate_pieces(data: Bytes) -> Iterator[bytes]:
     stream = zlib.decompressobj(wbits=-15)
-    try:
-        result = stream.decompress(data, most + 1)
-    except zlib.error as error:
-        raise DecodeError(f"data: a deflated part is damaged ({error})") from None
-    if len(result) > most or stream.unused_data or (len(data) and not stream.eof):
-        raise DecodeError(f"data: a deflated part is damaged, or has more than {most} bytes")
-    return result
-
-
-def write_description(description: list[Any]) -> bytes:
-    text = json.dumps(description, separators=(",", ":")).encode()
-    if len(text) > MOST_DESCRIPTION:
-        raise ValueError(f"arrays: their names and shapes take {len(text)} bytes, and the limit is {MOST_DESCRIPTION}")
-    return deflate(text)
-
-
-def read_description(data: Any) -> Any:
-    text = inflate(data, MOST_DESCRIPTION)
-    try:
-        return json.loads(text)
-    except (ValueError, RecursionError):
-        raise DecodeError("data: the description of the arrays is damaged") from None
+    for start in range(0, len(data), INFLATE_STEP):
+        try:
+            yield stream.decompress(data[start : start + INFLATE_STEP])
+        except zlib.error as error:
+            raise DecodeError(f"data: a deflated part is damaged ({error})") from None
+        if stream.unused_data:
+            raise DecodeError("data: a deflated part is damaged (other bytes follow it)")
+    if len(data) and not stream.eof:
+        raise DecodeError("data: a deflated part is damaged (it is truncated)")

@@ -1,105 +1,133 @@
-"""Nested lists and dicts of arrays, as a flat list of arrays and a description that JSON can hold.
-
-An array is described as ``[dtype, *shape]``, a list or tuple as ``["list", *items]`` or ``["tuple", *items]``, and a
-dict as ``["dict", key, item, key, item, ...]``. A dtype after ``=`` marks floats that are all equal.
-"""
+"""Nested containers of arrays and tensors, as a tree of nodes and a flat list of NumPy arrays."""
 
 from __future__ import annotations
 
-import math
+import dataclasses
 import numbers
-from collections.abc import Callable, Mapping
-from typing import Any, NamedTuple
+from collections.abc import Iterable, Mapping, Sequence
+from typing import NamedTuple
 
 import numpy as np
 
 from .. import _checks
-from ..bits import DecodeError
+from .description import FLOATS, INTEGERS, Branch, Key, Node
+from .limits import MOST_AXES, MOST_DEPTH, Limits
 
-DTYPES = ("f2", "f4", "f8", "b1", "i1", "i2", "i4", "i8", "u1", "u2", "u4", "u8")
-MOST_DEPTH = MOST_AXES = 32
-MOST_COMPARED = 1 << 32  # entries; a broadcast view may have more than could be read
+LARGEST_EXACT_INTEGER = 1 << 53  # in float64
+
+Path = tuple[Key, ...]
 
 
 class Leaf(NamedTuple):
-    name: str
+    path: Path
     array: np.ndarray
-    constant: bool
+    from_numbers: bool  # whether it was a list or tuple of Python numbers
+
+    @property
+    def name(self) -> str:
+        """What `exact=` matches: keys, indices and fields, joined by dots."""
+        return ".".join(map(str, self.path))
+
+    @property
+    def label(self) -> str:
+        return format_path("arrays", self.path)
 
 
-class Layout(NamedTuple):
-    """An array as it is described."""
-
-    dtype: np.dtype
-    shape: tuple[int, ...]
-    constant: bool
-
-    def is_lossy(self) -> bool:
-        return self.dtype.kind == "f" and not self.constant
-
-    def count_stored(self) -> int:
-        return 1 if self.constant else math.prod(self.shape)
+class Container(NamedTuple):
+    kind: str
+    items: Iterable[tuple[object, object]]  # keys and values; lazy, since an iterator may be endless
 
 
-def flatten(tree: Any, name: str, found: list[Leaf], depth: int = 0) -> list[Any]:
-    """Describe `tree`, and append its arrays to `found`."""
-    if depth > MOST_DEPTH:
-        raise ValueError(f"arrays: expected at most {MOST_DEPTH} levels of lists and dicts")
-    if isinstance(tree, Mapping):
-        pairs = (
-            (check_key(key, name), flatten(item, f"{name}[{key!r}]", found, depth + 1)) for key, item in tree.items()
-        )
-        return ["dict", *(part for pair in pairs for part in pair)]
-    if isinstance(tree, (list, tuple)) and not (tree and all(type(item) in (int, float) for item in tree)):
-        items = (flatten(item, f"{name}[{i}]", found, depth + 1) for i, item in enumerate(tree))
-        return ["list" if isinstance(tree, list) else "tuple", *items]
-    array = convert_array(tree, name)
-    found.append(Leaf(name, array, is_constant(array)))
-    return ["=" * found[-1].constant + array.dtype.str[1:], *array.shape]
+def format_path(root: str, path: Path) -> str:
+    return root + "".join(f"[{key!r}]" for key in path)
 
 
-def is_constant(array: np.ndarray) -> bool:
-    """Whether floats are all equal, as scalars and frozen layers are. They cost one number, and stay exact."""
-    if array.dtype.kind != "f" or not 0 < array.size <= MOST_COMPARED:
+def flatten(tree: object, limits: Limits) -> tuple[Node, list[Leaf]]:
+    """The structure of `tree`, and its arrays."""
+    leaves: list[Leaf] = []
+    texts: list[str] = []
+
+    def visit(value: object, path: Path) -> Node:
+        if len(path) > MOST_DEPTH:
+            raise ValueError(f"arrays: expected at most {MOST_DEPTH} levels of lists and dicts")
+        if value is None:
+            limits.count_item()
+            return None
+        if isinstance(value, str):
+            limits.count_item()
+            texts.append(value)
+            return str.__str__(value)  # of an enumeration, its value
+        from_numbers = is_numbers(value)
+        opened = None if from_numbers else open_container(value)
+        if opened is None:
+            array = convert_array(value, format_path("arrays", path))
+            limits.count_array(array.shape)
+            leaves.append(Leaf(path, array, from_numbers))
+            return len(leaves) - 1
+        limits.count_item()
+        children = {}
+        for given, item in opened.items:
+            key = check_key(given, format_path("arrays", path))
+            children[key] = visit(item, (*path, key))
+        return Branch(opened.kind, children)
+
+    root = visit(tree, ())
+    if texts and not leaves:
+        raise TypeError(f"arrays: expected arrays, got only text, such as {texts[0][:80]!r}; load a file first")
+    return root, leaves
+
+
+def is_numbers(value: object) -> bool:
+    """Whether this is a list or tuple of Python numbers that one array holds without loss."""
+    if not isinstance(value, (list, tuple)) or not value:
         return False
-    return bool(array.flat[0] == array.flat[-1] and np.isfinite(array.flat[0]) and array.min() == array.max())
+    kinds = set(map(type, value))
+    if kinds == {int, float}:
+        return all(type(item) is float or abs(item) <= LARGEST_EXACT_INTEGER for item in value)
+    return kinds in ({int}, {float})
 
 
-def check_key(key: Any, name: str) -> str | int:
-    if not isinstance(key, (str, numbers.Integral)):
-        raise TypeError(f"{name}: expected strings or integers as keys, got {key!r}")
-    return str(key) if isinstance(key, str) else int(key)
+def open_container(value: object) -> Container | None:
+    """The items of a container, or None for anything that is to be read as an array."""
+    if isinstance(value, Mapping):
+        return Container("dict", value.items())
+    if isinstance(value, tuple):
+        return Container("tuple", zip(getattr(value, "_fields", range(len(value))), value, strict=True))
+    if isinstance(value, list):
+        return Container("list", enumerate(value))
+    is_array = isinstance(value, Sequence) or hasattr(value, "__array__") or hasattr(value, "toarray")
+    if is_array or isinstance(value, (set, frozenset, type)):
+        return None
+    if dataclasses.is_dataclass(value):
+        return Container("dict", [(field.name, getattr(value, field.name)) for field in dataclasses.fields(value)])
+    if hasattr(value, "items"):  # iterating over torch.nn.ParameterDict would give its keys only
+        return Container("dict", value.items())
+    if isinstance(value, Iterable):
+        return Container("list", enumerate(value))
+    return None
 
 
-def convert_array(value: Any, name: str) -> np.ndarray:
+def check_key(key: object, label: str) -> Key:
+    if isinstance(key, str):
+        return str.__str__(key)
+    if isinstance(key, numbers.Integral):
+        return int(key)
+    raise TypeError(f"{label}: expected strings or integers as keys, got {key!r}")
+
+
+def convert_array(value: object, label: str) -> np.ndarray:
     """An array or a tensor as a NumPy array; floats that NumPy lacks, such as bfloat16, become float32."""
+    if hasattr(value, "state_dict"):
+        raise TypeError(f"{label}: expected arrays, got {type(value).__name__}; pass a state_dict() or parameters()")
     if hasattr(value, "detach"):
-        value = value.detach().cpu().to_dense()
-        value = value.float() if str(value.dtype).startswith(("torch.bfloat", "torch.float8")) else value
-    array = np.asarray(_checks.unmasked(value, name))
+        tensor = value.detach().cpu().to_dense()
+        value = tensor.float() if str(tensor.dtype).startswith(("torch.bfloat", "torch.float8")) else tensor
+    array = np.asarray(_checks.unmasked(value, label))
     if array.dtype.name.startswith(("bfloat", "float8")):
         array = array.astype(np.float32)
-    if array.dtype.str[1:] not in DTYPES or array.ndim > MOST_AXES:
-        given = f"{array.dtype} with {array.ndim} axes" if isinstance(value, np.ndarray) else type(value).__name__
-        raise TypeError(f"{name}: expected a dense array of float16, float32, float64, integers or bool, got {given}")
+    if array.dtype.str[1:] not in FLOATS + INTEGERS or array.ndim > MOST_AXES:
+        given = type(value).__name__
+        if hasattr(value, "__array__"):
+            given += f" of {array.dtype} with {array.ndim} axes"
+        raise TypeError(f"{label}: expected a dense array of float16, float32, float64, integers or bool, got {given}")
     return array
-
-
-def rebuild(description: Any, build: Callable[[Layout], Any], depth: int = 0) -> Any:
-    """The tree of a description, with ``build(layout)`` for every array, in the order of `flatten`."""
-    if type(description) is not list or not description or depth > MOST_DEPTH:
-        raise DecodeError("data: the description of the arrays is damaged")
-    kind, *parts = description
-    if kind in ("list", "tuple"):
-        items = [rebuild(part, build, depth + 1) for part in parts]
-        return items if kind == "list" else tuple(items)
-    keys = parts[::2]
-    if kind == "dict" and len(parts) % 2 == 0 and all(type(key) in (str, int) for key in keys):
-        return {key: rebuild(part, build, depth + 1) for key, part in zip(keys, parts[1::2], strict=True)}
-    if (
-        kind in (*DTYPES, "=f2", "=f4", "=f8")
-        and len(parts) <= MOST_AXES
-        and all(type(size) is int and size >= 0 for size in parts)
-    ):
-        return build(Layout(np.dtype(kind[-2:]), tuple(parts), kind[0] == "="))
-    raise DecodeError("data: the description of the arrays is damaged")

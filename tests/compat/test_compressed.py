@@ -7,13 +7,17 @@ import pytest
 
 import dqlab as dq
 
-STORED = Path(__file__).parent / "stored" / "compress-1"
+STORED = Path(__file__).parent / "stored"
 
 
 @pytest.mark.parametrize("name", ["unbiased", "biased"])
-def test_format_1(name):
-    got = dq.decompress((STORED / f"{name}.dqz").read_bytes())
-    with np.load(STORED / f"{name}.npz") as wanted:
+@pytest.mark.parametrize("version", [1, 2])
+def test_stored_bytes(version, name):
+    folder = STORED / f"compress-{version}"
+    data = (folder / f"{name}.dqz").read_bytes()
+    assert data[3] == version
+    got = dq.decompress(data)
+    with np.load(folder / f"{name}.npz") as wanted:
         assert list(got) == list(wanted)
         for key, array in got.items():
             assert (array.dtype, array.shape, array.tobytes()) == (

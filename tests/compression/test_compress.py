@@ -1,27 +1,16 @@
-"""`dq.compress` and `dq.decompress` on arrays as people have them, and on bytes that were damaged or made up."""
+"""`dq.compress` and `dq.decompress` on arrays as people have them."""
 
 import collections
-import json
-import os
-import zlib
+import itertools
 
 import numpy as np
 import pytest
 import scipy.sparse
 
 import dqlab as dq
-from dqlab.bits import DecodeError
-from dqlab.compression import container
+from tests.support.arrays import compare, draw
 
-ROUNDS = 3000 * int(os.environ.get("LONGER", 1))
-
-
-def draw(shape, dtype=np.float32, seed=0):
-    return np.asarray(dq.stream(seed, "arrays").standard_normal(shape)).astype(dtype)
-
-
-def compare(got, wanted):
-    return np.sum((got.astype(float) - wanted) ** 2) / np.sum(wanted.astype(float) ** 2)
+pytestmark = pytest.mark.filterwarnings("error::UserWarning")
 
 
 @pytest.mark.parametrize("dtype", ["f2", "f4", "f8", ">f4"])
@@ -88,11 +77,6 @@ def test_scalars_and_constant_arrays_stay_exact_and_set_no_step():
     assert all(np.array_equal(got[name], tree[name]) for name in got)
 
 
-def test_entries_that_drown_another_array_are_named():
-    with pytest.warns(UserWarning, match=r"arrays\['mask'\]: .*arrays\['w'\]"):
-        dq.compress({"w": draw(10_000), "mask": np.triu(np.full((4, 4), -1e9))}, bits=8)
-
-
 def test_the_largest_float16_stays_finite():
     assert np.isfinite(dq.decompress(dq.compress(65504 * np.sign(draw(999, np.float16)), bits=1))).all()
 
@@ -103,7 +87,18 @@ def test_the_largest_float16_stays_finite():
         ({"fc": {"bias": np.array([[0, np.nan]])}}, {}, r"arrays\['fc'\]\['bias'\]: .* nan at index \(0, 1\)"),
         ([draw(3), np.float16("inf")], {}, r"arrays\[1\]: expected finite"),
         ({"z": np.ones(3, complex)}, {}, r"arrays\['z'\]: .*complex"),
-        ({"grad": None}, {}, r"arrays\['grad'\]: .*NoneType"),
+        ({"mask": np.array([0, -np.inf])}, {}, r"pass exact=\['mask'\]"),
+        ({"w": draw(999), "x": np.full(999, np.nan)}, {"exact": "x"}, r"arrays\['x'\]: .* nan"),
+        ({"w": np.append(draw(999), np.inf)}, {}, r"inf at index \(999,\)"),
+        ({"f": print}, {}, r"arrays\['f'\]: .*builtin_function"),
+        ({1.0, 2.0}, {}, "got set"),
+        ("model.pt", {}, "only text"),
+        (["a.npy", "b.npy"], {}, "only text"),
+        (itertools.repeat(draw(999)), {"max_entries": 10**5}, "max_entries"),
+        (itertools.repeat(None), {"max_entries": 10}, "without entries"),
+        ({"bn.var": draw(3)}, {"exact": ["var"]}, r"exact: no array is named 'var'; write '\*var'"),
+        ({"w": draw(3)}, {"lossy": "v"}, r"lossy: no array is named 'v'; .*\['w'\]"),
+        (draw(3), {"exact": True}, "exact: expected names"),
         (scipy.sparse.eye_array(3), {}, "dense"),
         (np.ma.array([1.0, 2.0], mask=[0, 1]), {}, "masked"),
         ({(1, 2): draw(3)}, {}, "keys"),
@@ -115,50 +110,3 @@ def test_the_largest_float16_stays_finite():
 def test_bad_input_is_named(arrays, options, said):
     with pytest.raises((TypeError, ValueError), match=said):
         dq.compress(arrays, **options)
-
-
-def make_example():
-    return dq.compress({"w": draw((30, 20)), "n": np.arange(5), "b": [draw(40, np.float16)]}, bits=4)
-
-
-def test_every_truncation_and_every_flipped_bit_is_refused():
-    data = make_example()
-    damaged = [data[:cut] for cut in range(len(data))] + [data + b"\0"]
-    damaged += [(int.from_bytes(data) ^ 1 << bit).to_bytes(len(data)) for bit in range(8 * len(data))]
-    for one in damaged:
-        with pytest.raises(DecodeError):
-            dq.decompress(one)
-
-
-def test_damage_under_a_right_checksum_is_refused_or_gives_arrays():
-    rng, data, refused = dq.stream(0, "fuzz"), np.frombuffer(make_example()[:-4], np.uint8), 0
-    for _ in range(ROUNDS):
-        body = data.copy()
-        body[rng.integers(0, body.size, rng.integers(1, 5))] = rng.integers(0, 256)
-        try:
-            dq.decompress(body.tobytes() + zlib.crc32(body).to_bytes(4, "little"), max_entries=10**6)
-        except DecodeError:
-            refused += 1
-    assert refused > ROUNDS / 2
-
-
-@pytest.mark.parametrize(
-    "text",
-    [json.dumps(one) for one in (["f4", 2**40], ["f4", 0, 2**70], ["f4", -1], ["f4", 1.5], ["O", 1], ["i8", 9], [[]])]
-    + ['["dict",[],["f4"]]', '["dict","a"]', "[" * 10**5, '["list",' * 99 + "[]" + "]" * 99, " " * 10**7, "9" * 9999],
-    ids=lambda text: text[:20],
-)
-def test_made_up_descriptions_are_refused(text):
-    with pytest.raises(DecodeError):
-        dq.decompress(container.join_parts(container.Parts(True, 0, container.deflate(text.encode()), b"", b"\0\0")))
-
-
-def test_other_data_and_later_formats_say_so():
-    with pytest.raises(DecodeError, match="not written by"):
-        dq.decompress(b"\x80\x04 a pickle")
-    with pytest.raises(DecodeError, match="format 2"):
-        dq.decompress(b"DQZ\2" + make_example()[4:])
-    with pytest.raises(DecodeError, match="max_entries is 100"):
-        dq.decompress(make_example(), max_entries=100)
-    with pytest.raises(TypeError, match="bytes"):
-        dq.decompress("update.bin")

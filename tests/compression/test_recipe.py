@@ -1,14 +1,20 @@
-"""The recipe on the page about `dq.compress` prints what the page shows."""
+"""The recipes on the page about `dq.compress` print what the page shows."""
 
 import re
 import subprocess
 import sys
 
+import pytest
+
 from tests.conftest import ROOT
 
+PAGE = (ROOT / "book" / "appendix" / "api-compress.md").read_text(encoding="utf8")
+RECIPES = re.findall(r"```python\n(.*?)```\s*```text\n(.*?)```", PAGE, re.S)
 
-def test_federated_averaging_in_a_fresh_process():
-    page = (ROOT / "book" / "appendix" / "api-compress.md").read_text(encoding="utf8")
-    code, shown = re.search(r"```python\n(.*?)```\s*```text\n(.*?)```", page, re.S).groups()
+
+@pytest.mark.parametrize(("code", "shown"), RECIPES, ids=["federated averaging", "PyTorch"])
+def test_a_recipe_in_a_fresh_process(code, shown):
+    if "import torch" in code:
+        pytest.importorskip("torch")
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, cwd=ROOT)
     assert (done.stdout, done.stderr) == (shown, "")

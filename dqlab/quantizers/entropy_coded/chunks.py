@@ -186,5 +186,16 @@ def decode_chunks(coder: Coder, data: Any, ends: Any, out: Any) -> int:
     return damaged
 
 
+@jit
+def are_chunks_intact(coder: Coder, data: np.ndarray, ends: np.ndarray, size: int) -> bool:
+    """Whether `decode_chunks` would succeed for `size` coordinates, found in the memory of one chunk."""
+    for j in range(ends.size // 2):
+        first, split, last = ends[2 * j], ends[2 * j + 1], ends[2 * j + 2]
+        chunk = np.empty(2 * min(CHUNK, size - j * CHUNK), np.float32)
+        if not decode_chunk(coder, data[first:last], split - first, np.int64(j) * CHUNK, chunk):
+            return False
+    return True
+
+
 encode_chunks_on_cores = jit(parallel=True, inner=True)(plain(encode_chunks))
 decode_chunks_on_cores = jit(parallel=True, inner=True)(plain(decode_chunks))

@@ -12,7 +12,8 @@ from ... import _checks
 from ..._jit._generic import jit, on_cores, plain
 from ...bits import DecodeError
 from ..byte_coded import byte_coded
-from .codec import LEAST_BYTES, decode_vector, encode_vector
+from .chunks import are_chunks_intact
+from .codec import LEAST_BYTES, decode_vector, encode_vector, read_header
 
 LEAST_RATE, MOST_RATE = 0.25, 8.0
 MANY = 1 << 17  # coordinates that are worth a second core
@@ -122,6 +123,15 @@ def write_message(u: np.ndarray, scale: float, limit: int, unbiased: bool, share
     """The bytes of a vector, at most `limit` of them, on all cores if it is long."""
     call = functools.partial(encode_vector, u, scale, limit, unbiased, shared)
     return np.asarray(on_cores(lambda: call(True), lambda: call(None), u.size >= MANY))
+
+
+def check_message(data: np.ndarray, size: int, unbiased: bool, shared: int) -> None:
+    """Raise what `read_message` would for `size` coordinates, without the memory for them; it takes as long."""
+    if data.size == 2 and not data.any():
+        return
+    coder, ends = read_header(data, size, 1.0, unbiased, shared)
+    if ends[-1] != data.size or not are_chunks_intact(coder, data, ends, size):
+        raise DecodeError(DAMAGED)
 
 
 def read_message(data: np.ndarray, scale: float, unbiased: bool, shared: int, out: np.ndarray) -> None:

@@ -1,0 +1,94 @@
+"""The parts of the container to arrays. The bytes may come from anybody: all checks precede large allocations."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+
+from ..bits import DecodeError
+from ..quantizers.entropy_coded.quantizer import check_message, read_message
+from . import container, outliers
+from .description import Layout, Storage, choose_precision
+
+# Checking a message without decoding it doubles the time. So it is done only if the vector is larger than this, and
+# also larger than a message of the least rate would suggest.
+SMALL_BYTES = 1 << 22
+USUAL_EXPANSION = 512
+MISMATCH = "data: the exact arrays do not match their description"
+
+
+def decode_parts(parts: container.Parts, layouts: Sequence[Layout]) -> list[np.ndarray]:
+    lossy = [layout for layout in layouts if layout.storage is Storage.LOSSY]
+    exact = [layout for layout in layouts if layout.storage is Storage.EXACT]
+    integers = [layout for layout in layouts if layout.storage in (Storage.INTEGERS, Storage.CONSTANT)]
+    size = sum(layout.count_stored() for layout in lossy)
+    precision = choose_precision(layout.dtype for layout in lossy)
+
+    exact_bytes = count_bytes(exact)
+    check_length(parts.integers, count_bytes(integers), count_bytes(integers))
+    check_length(parts.exact, exact_bytes, exact_bytes + size * (precision.itemsize + outliers.INDEX_BYTES))
+    message = np.frombuffer(parts.message, np.uint8).copy()
+    if message.size and not size:
+        raise DecodeError("data: it has a message, and describes no floats")
+    if size * precision.itemsize > max(SMALL_BYTES, USUAL_EXPANSION * message.size):
+        check_message(message, size, parts.unbiased, parts.key)
+    exact_part = container.inflate(parts.exact)
+    huge = outliers.read_outliers(exact_part[exact_bytes:], size, precision)
+    stored_exact = iter(read_stored(exact_part, exact))
+    stored_integers = iter(read_stored(container.inflate(parts.integers), integers))
+
+    vector = np.empty(size, precision)
+    if size:
+        read_message(message, 1.0, parts.unbiased, parts.key, vector)
+    vector[huge.indices] = huge.values
+    pieces = iter(np.split(vector, np.cumsum([layout.count_stored() for layout in lossy], dtype=np.int64)))
+
+    arrays: list[np.ndarray] = []
+    for dtype, shape, storage, original in layouts:
+        match storage:
+            case Storage.LOSSY:
+                arrays.append(narrow(next(pieces), dtype).reshape(shape))
+            case Storage.EXACT:
+                arrays.append(next(stored_exact).reshape(shape))
+            case Storage.INTEGERS:
+                arrays.append(next(stored_integers).reshape(shape))
+            case Storage.CONSTANT:
+                arrays.append(np.full(shape, next(stored_integers)[0], dtype))
+            # Copies, not views: a server that adds to every array in place must not add to one twice.
+            case Storage.COPY:
+                arrays.append(arrays[original].copy())
+            case Storage.TRANSPOSE:
+                arrays.append(arrays[original].T.copy())
+    return arrays
+
+
+def count_bytes(layouts: Sequence[Layout]) -> int:
+    return sum(layout.dtype.itemsize * layout.count_stored() for layout in layouts)
+
+
+def check_length(part: container.Bytes, least: int, most: int) -> None:
+    if not least <= container.measure_inflated(part, most) <= most:
+        raise DecodeError(MISMATCH)
+
+
+def read_stored(data: bytes, layouts: Sequence[Layout]) -> list[np.ndarray]:
+    """The flat arrays at the start of `data`."""
+    arrays = []
+    offset = 0
+    for layout in layouts:
+        stored = np.uint8 if layout.dtype.kind == "b" else layout.dtype.newbyteorder("<")
+        values = np.frombuffer(data, stored, layout.count_stored(), offset).astype(layout.dtype)
+        if np.isnan(values).any():
+            raise DecodeError("data: it holds NaN, which dq.compress does not write")
+        arrays.append(values)
+        offset += values.nbytes
+    return arrays
+
+
+def narrow(values: np.ndarray, dtype: np.dtype) -> np.ndarray:
+    """The values in a dtype; the error of the codec must not carry one to infinity."""
+    if values.dtype == dtype:
+        return values
+    largest = float(np.finfo(dtype).max)
+    return np.asarray(np.clip(values, -largest, largest, out=values).astype(dtype))

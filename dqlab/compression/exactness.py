@@ -1,0 +1,126 @@
+"""How each array is stored: lossy, exactly, as one constant, or as a reference to an equal array."""
+
+from __future__ import annotations
+
+import math
+import numbers
+from collections.abc import Callable, Iterable, Sequence
+from fnmatch import fnmatchcase
+
+import numpy as np
+
+from .description import Layout, Storage
+from .structure import Leaf
+from .ties import find_ties
+
+# Variances of normalisation layers (PyTorch, Keras) and of optimisers. One negative entry makes a model return NaN.
+VARIANCES = ("running_var", "moving_variance", "exp_avg_sq", "square_avg")
+MOST_CHANNELS = 1 << 15  # a longer vector is data rather than a bias, even if a matrix has an axis of its length
+MOST_NUMBERS = 64  # a longer list of Python numbers is data rather than settings
+
+Selection = str | int | Iterable[str | int] | Callable[[str, np.ndarray], bool]
+
+
+def choose_layouts(leaves: Sequence[Leaf], exact: Selection, lossy: Selection) -> list[Layout]:
+    named_exact = select_leaves(leaves, exact, "exact")
+    named_lossy = select_leaves(leaves, lossy, "lossy")
+    floats = {index: leaf for index, leaf in enumerate(leaves) if leaf.array.dtype.kind == "f"}
+    constant = {index for index, leaf in floats.items() if is_constant(leaf.array)}
+    ties = find_ties({i: leaf.array for i, leaf in enumerate(leaves) if leaf.array.size > 1 and i not in constant})
+    stay_exact = named_exact | (find_fragile(floats) - named_lossy)
+    stay_exact |= {original for index, (_, original) in ties.items() if index in stay_exact}
+    layouts = []
+    for index, leaf in enumerate(leaves):
+        original = -1
+        if index in ties:
+            storage, original = ties[index]
+        elif index not in floats:
+            storage = Storage.INTEGERS
+        elif index in constant:
+            storage = Storage.CONSTANT
+        elif index in stay_exact:
+            storage = Storage.EXACT
+        else:
+            storage = Storage.LOSSY
+        # Lossy arrays are checked once they are joined, which saves a pass over them.
+        if index in floats and storage is not Storage.LOSSY:
+            check_finite(leaf, allow_infinity=index in named_exact)
+        layouts.append(Layout(leaf.array.dtype, leaf.array.shape, storage, original))
+    return layouts
+
+
+def is_constant(array: np.ndarray) -> bool:
+    """Whether floats are all equal, as scalars and frozen layers are. They cost one number, and stay exact."""
+    return bool(array.size and array.flat[0] == array.flat[-1] and array.min() == array.max())
+
+
+def check_finite(leaf: Leaf, allow_infinity: bool = False) -> None:
+    valid = ~np.isnan(leaf.array) if allow_infinity else np.isfinite(leaf.array)
+    if valid.all():
+        return
+    index = tuple(map(int, np.unravel_index(valid.argmin(), leaf.array.shape)))
+    value = leaf.array[index]
+    remedy = f"; if it is meant, pass exact=[{leaf.name!r}]" if np.isinf(value) else ""
+    raise ValueError(f"{leaf.label}: expected finite numbers, got {value} at index {index}{remedy}")
+
+
+def find_fragile(floats: dict[int, Leaf]) -> set[int]:
+    """The arrays that stay exact by default. A step that suits the large arrays can be far too coarse for them."""
+    arrays = [leaf.array for leaf in floats.values() if leaf.array.size]
+    largest = max((array.size for array in arrays), default=0)
+    longest_axis = max((max(array.shape) for array in arrays if not is_vector(array)), default=0)
+    # If the largest array were a square matrix, this would be two of its rows.
+    most_entries = min(2 * math.sqrt(largest), largest / 16)
+    fragile = set()
+    for index, leaf in floats.items():
+        size = leaf.array.size
+        is_per_channel = is_vector(leaf.array) and size <= min(longest_axis, MOST_CHANNELS)
+        is_setting = leaf.from_numbers and size <= MOST_NUMBERS
+        is_variance = any(word in leaf.name for word in VARIANCES)
+        if size <= most_entries or is_per_channel or is_setting or is_variance:
+            fragile.add(index)
+    return fragile
+
+
+def is_vector(array: np.ndarray) -> bool:
+    return sum(size > 1 for size in array.shape) <= 1
+
+
+def select_leaves(leaves: Sequence[Leaf], selection: Selection, option: str) -> set[int]:
+    """The indices of the leaves that the value of `exact=` or `lossy=` names."""
+    if callable(selection):
+        return {index for index, leaf in enumerate(leaves) if selection(leaf.name, leaf.array)}
+    names = [leaf.name for leaf in leaves]
+    indices: dict[str, set[int]] = {}
+    for index, name in enumerate(names):
+        indices.setdefault(name, set()).add(index)
+    selected = set()
+    for pattern in list_patterns(selection, option):
+        # An existing name is taken literally, even if it contains * or brackets.
+        found = indices.get(pattern) or {index for index, name in enumerate(names) if matches(name, pattern)}
+        if not found:
+            raise ValueError(f"{option}: no array is named {pattern!r}; {suggest_name(names, pattern)}")
+        selected |= found
+    return selected
+
+
+def list_patterns(selection: object, option: str) -> list[str]:
+    is_collection = isinstance(selection, Iterable) and not isinstance(selection, (str, bytes))
+    given = list(selection) if is_collection else [selection]  # type: ignore[call-overload]
+    for pattern in given:
+        if isinstance(pattern, bool) or not isinstance(pattern, (str, numbers.Integral)):
+            raise TypeError(
+                f"{option}: expected names of arrays, or a function of a name and an array, got {pattern!r}"
+            )
+    return [str(pattern) for pattern in given]
+
+
+def matches(name: str, pattern: str) -> bool:
+    """Whether a pattern names an array, or a container around it."""
+    return fnmatchcase(name, pattern) or fnmatchcase(name, pattern + ".*")
+
+
+def suggest_name(names: Sequence[str], pattern: str) -> str:
+    if any(matches(name, "*" + pattern) for name in names):
+        return f"write {'*' + pattern!r} for all names that end so"
+    return f"the first names are {list(names[:3])}"
