@@ -19,13 +19,14 @@ from ..problems import gradient
 from ..quantizers import UniformScalar
 from ._engine.execution import execute
 from ._engine.method import method, transmit
-from ._engine.run import Run, algorithm, start
+from ._engine.run import Run, algorithm, norm, start
 from .momentum import checked_momentum
 from .names import prescribe
 
 RESOLUTION = 2.0**-52  # of float64: a smaller relative increment might not move the server
 SMALLEST, LARGEST = 2.0**-960, 2.0**960  # increments stay normal numbers, and their sums stay finite
 MOST_BITS = 2.0**48  # in one run; up to here `count_due_bits` is off by less than one bit
+DIVERGED = 1e4  # a final gradient norm above this multiple of the first is reported as divergence
 
 
 @jit
@@ -68,6 +69,7 @@ class DQAdaptive(NamedTuple):
     bits_per_step: float
     increment: float
     patience: int
+    gradient_norms: np.ndarray  # the worker's first and latest, which the server's iterates do not reveal
 
     def first(self, problem: Any, x0: Any) -> tuple[Any, ...]:
         return x0.copy(), x0, x0, np.full(x0.size, self.increment), np.zeros(x0.size, np.int64)
@@ -77,6 +79,9 @@ class DQAdaptive(NamedTuple):
         slope = gradient(problem, x + self.lookahead * (x - before))
         x_next = x + self.momentum * (x - before) - self.stepsize * slope
         send_bits(self, wire, t, x_next, server, increments, streaks)
+        self.gradient_norms[1] = norm(slope)
+        if t == 0:
+            self.gradient_norms[0] = self.gradient_norms[1]
         return server, x_next, x, increments, streaks
 
 
@@ -126,6 +131,12 @@ def dq_adaptive(
     TypeError, ValueError
         For arguments of the wrong kind or range, and if `stepsize` is missing and has no default.
 
+    Warns
+    -----
+    UserWarning
+        If the worker diverges: its last gradient norm is over 10,000 times its first, or is not finite. The
+        server's iterates stay finite even then, and at a low rate they can look plausible.
+
     Examples
     --------
     One bit in every second step, on an objective whose constants are not known:
@@ -141,16 +152,28 @@ def dq_adaptive(
     code = DQAdaptive(
         choose_stepsize(problem, stepsize, momentum or lookahead), momentum, lookahead,
         check_rate(rate, x0.size, steps), _checks.positive(increment, "increment"),
-        _checks.integer(patience, "patience", 2),
+        _checks.integer(patience, "patience", 2), np.zeros(2),
     )  # fmt: skip
     one_bit = UniformScalar(levels=2, dim=1)
     run = execute(
         dq_adaptive, code, problem, one_bit, np.ones(steps), steps=steps, x0=x0, seed=seed, record=record, link=link
     )
+    warn_of_divergence(code.gradient_norms)
     return dataclasses.replace(run, ranges=np.empty(0), inputs=np.empty(0), outside=np.empty(0, bool))
 
 
 dq_adaptive.adaptive = True  # it has its own code in place of a quantizer and ranges
+
+
+def warn_of_divergence(gradient_norms: np.ndarray) -> None:
+    """Warn if the worker has diverged: the server follows too slowly to show it."""
+    first, last = gradient_norms
+    if np.isfinite(last) and last <= DIVERGED * first:
+        return
+    _checks.warn(
+        f"stepsize: the run diverged: the worker's gradient norm went from {first:.3g} to {last:.3g}, so the "
+        "server's iterates mean nothing; try a smaller step size"
+    )
 
 
 def check_rate(rate: float, dim: int, steps: int) -> float:

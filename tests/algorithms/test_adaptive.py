@@ -156,7 +156,8 @@ def test_long_runs_neither_underflow_nor_overflow():
         positions, increments = follow([rest] * 5000 + [7.0] * 1200, 1.0)
         assert increments.min() >= np.finfo(float).tiny and abs(positions[-1] - 7) < 1e-13
     assert np.isfinite(follow([math.inf] * 5000, 1e308)).all()
-    diverged = dq_adaptive(SMALL, steps=3000, stepsize=10 / SMALL.L)
+    with pytest.warns(UserWarning, match="the run diverged"):
+        diverged = dq_adaptive(SMALL, steps=3000, stepsize=10 / SMALL.L)
     assert np.isfinite(diverged.final).all() and diverged.distance[-1] > 1e100
 
 
@@ -192,3 +193,21 @@ def test_bad_arguments_are_named(name, value):
 def test_a_missing_stepsize_is_asked_for(problem, options):
     with pytest.raises(ValueError, match="give stepsize="):
         dq_adaptive(problem, **options)
+
+
+@pytest.mark.filterwarnings("ignore::RuntimeWarning")
+@pytest.mark.parametrize("stepsize", [30.0, 2.1], ids=["overflows", "grows"])
+@pytest.mark.parametrize("rate", [1 / 64, 1])
+def test_a_worker_that_diverges_is_reported(stepsize, rate):
+    a = np.linspace(0.1, 1, 8)
+    problem = dq.problems.from_functions(lambda x: x @ (a * x) / 2 - x.sum(), lambda x: a * x - 1, 8)
+    with pytest.warns(UserWarning, match="stepsize: the run diverged"):
+        dq.algorithms.dq_adaptive(problem, steps=400, rate=rate, stepsize=stepsize)
+
+
+def test_divergence_is_reported_by_compiled_runs_and_convergence_is_not(recwarn):
+    problem = dq.problems.random_spectrum(10.0, dq.stream(0, "problem"), n=8)
+    dq.algorithms.dq_adaptive(problem, steps=400, rate=1 / 64, stepsize=1.99 / problem.L)
+    assert not recwarn
+    with pytest.warns(UserWarning, match="stepsize: the run diverged"):
+        dq.algorithms.dq_adaptive(problem, steps=400, rate=1 / 64, stepsize=2.1 / problem.L)
