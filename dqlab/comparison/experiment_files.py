@@ -14,6 +14,7 @@ from ..tables.encodings import as_utf8
 from . import entries, metrics, variants
 from . import specs as recipes
 from .timed.timings import build_links
+from .toml_hints import hint, use_slashes
 from .trials import count_entry_gradients
 
 LARGEST = 10**6  # bytes
@@ -25,6 +26,8 @@ DEFAULTS = {
 SETTINGS = ("budget", *DEFAULTS)
 # Quotes and blanks as word processors change them.
 TYPED = str.maketrans({"“": '"', "”": '"', "„": '"', "‘": "'", "’": "'", "\u00a0": " ", "\u202f": " "})
+# What TOML makes of a backslash before these letters, as in "data\new.csv".
+ESCAPES = str.maketrans({"\b": r"\b", "\t": r"\t", "\n": r"\n", "\f": r"\f", "\r": r"\r"})
 
 
 class FileError(ValueError):
@@ -82,11 +85,11 @@ def read(path: Path | str, rehearsal: bool = True) -> Experiment:
     path = Path(path)
     texts = {path.name: read_text(path)}
     try:
-        content = rename_keys(parsed(texts[path.name], path.name))
+        content = read_tables(texts[path.name], path.name)
         if INCLUDE in content:
             other = find_included(path, content.pop(INCLUDE))
             texts[other.name] = read_text(other)
-            content = merge_files(rename_keys(parsed(texts[other.name], other.name)), content)
+            content = merge_files(read_tables(texts[other.name], other.name), content)
         return checked(content, path.parent, rehearsal)
     except recipes.Unclear as error:
         matches = {name: find_line(text, error.place) for name, text in texts.items()}
@@ -106,11 +109,15 @@ def merge_files(included: dict[str, Any], own: dict[str, Any]) -> dict[str, Any]
     if INCLUDE in included:
         raise recipes.Unclear([INCLUDE], "an included file cannot include another")
     shared = [name for name in TABLES[1:] if name in included and name in own]
-    return (
-        included
-        | own
-        | {name: {**recipes.table(included[name], [name]), **recipes.table(own[name], [name])} for name in shared}
-    )
+    merged = included | own
+    for name in shared:
+        inherited = recipes.table(included[name], [name])
+        added = recipes.table(own[name], [name])
+        if name == "options":  # unlike the names of methods and links, their spelling does not matter
+            replaced = set(map(recipes.plain, added))
+            inherited = {key: value for key, value in inherited.items() if recipes.plain(key) not in replaced}
+        merged[name] = {**inherited, **added}
+    return merged
 
 
 def read_text(path: Path) -> str:
@@ -136,20 +143,43 @@ def parsed(text: str, name: str) -> dict[str, Any]:
         reason, _, at = str(error).partition(" (at line ")
         number = int(at.split(",")[0]) if at[:1].isdigit() else text.count("\n") + 1
         line = (text.split("\n") + [""])[number - 1].strip()
-        raise FileError(f"{name}, line {number}: {hint(line) or reason}, in: {line}") from None
+        explanation = hint(line.translate(TYPED)) or f"{reason}, in: {line}"
+        raise FileError(f"{name}, line {number}: {explanation}") from None
 
 
-def hint(line: str) -> str:
-    """A hint if this line has one of the common mistakes in TOML."""
-    _, _, given = line.partition("=")
-    given = given.split("#")[0].strip()
-    if not given and not line.startswith("["):
-        return "expected a key and a value, such as budget = 100000"
-    if re.fullmatch(r"[+-]?\d+,\d+", given):
-        return "expected a decimal point"
-    if re.fullmatch(r"[^\W\d][\w .-]*", given):
-        return f'expected quotes around a text: "{given}"'
-    return ""
+def read_tables(text: str, name: str) -> dict[str, Any]:
+    """The tables of one file, after the checks for valid TOML that means something else than it seems to."""
+    content = parsed(text, name)
+    try:
+        check_spelling(content, ())
+    except recipes.Unclear as error:
+        line = line_of(text, error.place)
+        raise FileError(f"{name}{f', line {line}' if line else ''}: {error}") from error
+    content = rename_keys(content)
+    budget = re.search(r"(?im)^\s*budget\s*=\s*([1-9]\d{0,2}\.\d{3})\s*(#|$)", text)
+    if budget and str(content.get("unit")).lower() != "seconds":
+        _checks.warn(
+            f"{name}: budget = {budget[1]} is read as {float(budget[1]):g}; "
+            f"if the point separates thousands, write {budget[1].replace('.', '')}"
+        )
+    return content
+
+
+def check_spelling(table: Mapping[str, object], place: tuple[str, ...]) -> None:
+    """Refuse a key that is given in two spellings, and a Windows path whose backslashes were read as escapes."""
+    holds_labels = len(place) == 1 and recipes.plain(place[0]) in ("methods", "links")
+    spellings: dict[str, str] = {}
+    for key, value in table.items():
+        first = spellings.setdefault(recipes.plain(key), key)
+        if first != key and not holds_labels:
+            raise recipes.Unclear((*place, key), f"is given twice, also as {first!r}; keep only one of them")
+        is_path = recipes.plain(key) in ("file", INCLUDE) and not holds_labels
+        if is_path and isinstance(value, str) and (typed := value.translate(ESCAPES)) != value:
+            reason = f'in double quotes a backslash begins an escape; write: {key} = "{use_slashes(typed)}"'
+            raise recipes.Unclear((*place, key), reason)
+        for inner in value if isinstance(value, list) else [value]:
+            if isinstance(inner, Mapping):
+                check_spelling(inner, (*place, key))
 
 
 def checked(content: Mapping[str, Any], folder: Path, rehearsal: bool = True) -> Experiment:
