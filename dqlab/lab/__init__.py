@@ -28,6 +28,7 @@ from .fingerprint import fingerprint, qualified_name, state, versions
 from .loaded_code import OtherSources
 from .results import Failure, Sweep, frame_of, rows_to_text, scalar
 from .store import FORMAT, Store, canonical
+from .threads import Planner, keep_torch_on_one_thread, limit_torch_threads, run_cells
 
 # Not public, but ``import *`` has given them since the first release.
 _RELEASED = [
@@ -56,10 +57,10 @@ class SweepWarning(UserWarning):
 
 
 def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progress=True, changed="refuse"):
-    """Run a function over a grid of parameters, several times each, in parallel.
+    """Run a function over a grid of parameters, several times each.
 
     Trial number k draws from the same streams in every cell, so two cells of one trial differ by their parameters alone
-    (paired comparison). Linear algebra runs on one thread inside a cell: results do not depend on the number of cores.
+    (paired comparison). Inside a cell, BLAS and PyTorch use one thread: results do not depend on the number of cores.
 
     Parameters
     ----------
@@ -78,10 +79,11 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
         A folder. Every finished cell is written there at once and is not run again, so a sweep that was killed resumes where
         it was, with the same bytes at the end. Trials and grid may grow. ``Sweep.read(store)`` opens it at any time.
     backend : str, optional
-        "threading" (default), "loky" (processes), "sequential", "dask" (the active Dask client), or another joblib
-        backend.
+        By default, cells that can reach your own code run one at a time, in the order of the grid, and those with only
+        dqlab's code run in threads. To run yours in parallel, choose "loky" (processes), "dask" (the active Dask
+        client), or "threading" if it is thread-safe. "sequential" and joblib's other backends work too.
     jobs : int, optional
-        How many cells run at a time; by default one per core, or one per thread of a Dask cluster.
+        The most cells that run at a time; by default one per core, or one per thread of a Dask cluster.
     progress : bool
         Whether to show a progress bar (in a notebook or a terminal).
     changed : {"refuse", "keep"}
@@ -109,8 +111,12 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
 
     Notes
     -----
+    **Threads.** Code is not thread-safe if its calls share something that they change: a PyTorch model, a buffer, a
+    global random generator. A Dask worker therefore also runs one cell with your code at a time, however many threads
+    it has. Start workers with one thread each, or call ``dask.config.set({"dqlab.thread-safe": True})``.
+
     **Crashes.** When a "loky" or "dask" worker dies (out of memory, a segmentation fault), the interrupted cells are
-    run again, and a cell fails only if it also kills a worker while it runs alone. With "threading" and "sequential"
+    run again, and a cell fails only if it also kills a worker while it runs alone. With the other backends
     a crash ends your own process.
 
     **Ctrl-C** stops the sweep, and the store keeps the finished cells. "loky" workers are killed. Threads and Dask
@@ -245,9 +251,8 @@ def _parallel(backend, jobs):
         raise TypeError(f"jobs: expected an integer or None, got {jobs!r}")
     if jobs == 0:
         raise ValueError("jobs: expected an integer other than 0 (-1 for all cores) or None, got 0")
-    backend = "threading" if backend is None else backend
     known = sorted({*BACKENDS, *EXTERNAL_BACKENDS} - {"multiprocessing"})  # it cannot hand over cells as they finish
-    if backend not in known:
+    if backend is not None and backend not in known:
         raise ValueError(f"backend: expected one of {', '.join(known)} or None, got {backend!r}")
     if backend == "dask":
         try:
@@ -276,7 +281,7 @@ def _run(parallel, trial, seed, work, missing, modules, progress):
         disable=None if progress else True,
     )
     outcomes = _dispatch(parallel["backend"], parallel["n_jobs"], trial, seed, work, missing, modules)
-    with bar, _algebra_on_one_thread(), closing(outcomes):
+    with bar, _algebra_on_one_thread(), limit_torch_threads(), closing(outcomes):
         for i, text, error in outcomes:
             if isinstance(error, OtherSources):
                 raise error
@@ -297,10 +302,15 @@ def _dispatch(backend, jobs, trial, seed, work, missing, modules):
         arguments = work[i][1]
         return functools.partial(bind(i), pack(arguments).open if pack else lambda: (trial, arguments))
 
+    if backend is None:
+        planner = Planner(trial)
+        cells = (planner.plan(i, bind(i), work[i][1], TrialStream(seed, work[i][2])) for i in missing)
+        return run_cells(cells, jobs)
     if backend == "dask":
         from .dask_backend import run_on_cluster
 
-        return run_on_cluster(lambda i: (bind(i), pack(work[i][1])), missing, jobs)
+        planner = Planner(trial)
+        return run_on_cluster(lambda i: (bind(i), pack(work[i][1]), planner.has_user_code(work[i][1])), missing, jobs)
     if backend == "loky":
         return run_in_processes(build_task, missing, jobs)
     return run_tasks(map(build_task, missing), backend, jobs)
@@ -336,6 +346,8 @@ def _run_cell(i, load, stream, parent):
         _one_thread()
     try:
         trial, *_, arguments = load()
+        if in_worker:
+            keep_torch_on_one_thread()  # only now, because loading may have imported it
         return i, rows_to_text(trial(stream, **arguments), arguments), None
     except OtherSources as error:
         return i, None, error

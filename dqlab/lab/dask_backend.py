@@ -30,6 +30,7 @@ from .pickling import Parcel
 from .processes import Outcome, describe_death
 
 Call = Callable[[Callable[[], Any]], Outcome]  # runs a cell, given the function that unpacks its parcel
+Build = Callable[[int], tuple[Call, Parcel, bool]]  # for a cell; the last item says whether it can reach users' code
 
 _BACKLOG = 500  # tasks submitted ahead: an adaptive cluster grows only if it sees work waiting
 _LARGE = 2**16  # bytes from which data are sent once per worker instead of once per cell
@@ -47,9 +48,7 @@ class _Attempt(NamedTuple):
     alone: bool = False
 
 
-def run_on_cluster(
-    build: Callable[[int], tuple[Call, Parcel]], cells: list[int], jobs: int
-) -> Generator[Outcome, None, None]:
+def run_on_cluster(build: Build, cells: list[int], jobs: int) -> Generator[Outcome, None, None]:
     """Yield the outcomes of `cells` from the active client's cluster. Closing the generator cancels the rest."""
     client = get_client()
     dispatcher = _Dispatcher(client, build, cells, jobs)
@@ -79,12 +78,13 @@ def _keep_nannies(client: Client) -> contextlib.AbstractContextManager[object]:
 class _Dispatcher:
     """Keeps a cluster supplied with cells, and resubmits those whose worker died."""
 
-    def __init__(self, client: Client, build: Callable[[int], tuple[Call, Parcel]], cells: list[int], jobs: int):
+    def __init__(self, client: Client, build: Build, cells: list[int], jobs: int):
         self._client, self._build, self._jobs = client, build, jobs
         self._data, self._workers = _SharedData(client), _Workers(client)
         self._waiting = collections.deque(_Attempt(cell, uuid.uuid4().hex) for cell in cells)
         self._submitted: dict[_Attempt, Future] = {}
         self._ended: queue.SimpleQueue[tuple[_Attempt, futures.Future[Outcome | None]]] = queue.SimpleQueue()
+        self._is_thread_safe = bool(dask.config.get("dqlab.thread-safe", False))
         self._restarts: collections.Counter[int] = collections.Counter()
 
     def run(self) -> Iterator[Outcome]:
@@ -114,9 +114,10 @@ class _Dispatcher:
         return self._jobs if self._jobs > 0 else max(1, self._workers.threads + 1 + self._jobs)
 
     def _submit(self, attempt: _Attempt) -> None:
-        call, parcel = self._build(attempt.cell)
+        call, parcel, has_user_code = self._build(attempt.cell)
+        needs_lock = has_user_code and not self._is_thread_safe
         # The partial hides the named tuples from Dask, which would search and rebuild them.
-        task = functools.partial(_run_attempt, attempt, call, parcel._replace(data=b"", arrays=[]))
+        task = functools.partial(_run_attempt, attempt, needs_lock, call, parcel._replace(data=b"", arrays=[]))
         with warnings.catch_warnings():
             warnings.filterwarnings("ignore", "Sending large graph")  # see _SharedData
             pieces = self._data.split(parcel)
@@ -259,16 +260,19 @@ class _Gate:
 
 
 _gate = _Gate()
+# Every cell gets its own copy of its arguments, but the threads of a worker share the modules that these come from.
+_user_code_lock = threading.Lock()
 
 
 def _run_attempt(
-    attempt: _Attempt, call: Call, empty: Parcel, chunks: list[np.ndarray], arrays: list[np.ndarray]
+    attempt: _Attempt, needs_lock: bool, call: Call, empty: Parcel, chunks: list[np.ndarray], arrays: list[np.ndarray]
 ) -> Outcome | None:
     """Run a cell in a worker. Returns None if another worker died during this same attempt."""
     running = Event(attempt.flag, get_client())
     if running.is_set():
         return None
-    with _gate.run_alone() if attempt.alone else _gate.run_together():
+    lock = _user_code_lock if needs_lock else contextlib.nullcontext()
+    with lock, _gate.run_alone() if attempt.alone else _gate.run_together():
         running.set()
         # Copies, so that a trial that writes to its arguments does not change those of later cells.
         parcel = empty._replace(data=b"".join(chunk.data for chunk in chunks), arrays=[a.copy() for a in arrays])

@@ -77,6 +77,9 @@ def from_functions(
     own copy of x, a float64 NumPy array of shape (dim,). It may return an array, a tensor or a sparse matrix; a
     gradient may also be a row or a column. Once an iterate is not finite, the result is NaN without a call.
 
+    The functions may share a model or a buffer: `dqlab.compare` and `dqlab.lab.sweep` make one call at a time, unless
+    you pass ``backend="threading"``. With ``backend="loky"``, parallel processes work on copies.
+
     Parameters
     ----------
     value, gradient : callable, or list of K callables

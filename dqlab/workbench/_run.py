@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import html
 import itertools
@@ -14,12 +15,14 @@ from ..comparison import Comparison, compare
 from ..explore import frame
 from ..figures import table
 from ..lab import TrialStream
+from ..lab.user_code import UserCodeFinder
 from ._settings import Settings, check_settings, describe_problem, load_problem
 from .fields import METHODS, entry
 from .looks import LOOKS
 
 FRACTIONS = (1 / 8, 1 / 4, 1 / 2, 1)  # of the budget, one after the other, so that the curves grow
 NUMBERS, STOPPED = itertools.count(1), set[int]()  # runs are numbered because a problem must be picklable
+_user_code_lock = threading.Lock()  # every page has its own thread, and two pages may share a model
 
 
 class Stoppable(NamedTuple):
@@ -89,13 +92,19 @@ class Run:
             self._previous.wait()
             self._previous = None
         try:
-            self._compare_in_stages()
+            has_user_code = UserCodeFinder().finds(self._list_chosen())
+            with _user_code_lock if has_user_code else contextlib.nullcontext():
+                self._compare_in_stages()
         except Exception as error:  # shown beside the controls, where it can be corrected
             reason = str(error) if isinstance(error, ValueError) else f"{type(error).__name__}: {error}"
             with self._lock:
                 if self.progress.running:
                     self.progress = Progress(reason)
             self._notify()
+
+    def _list_chosen(self) -> list[object]:
+        """The problem and the methods that the settings name, as far as they were given to the page."""
+        return [self._problems.get(self.settings.problem), *map(self._methods.get, self.settings.methods)]
 
     def _compare_in_stages(self) -> None:
         settings = self.settings

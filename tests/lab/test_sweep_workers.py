@@ -128,7 +128,7 @@ def open_cluster(workers, threads, **options):
     distributed = pytest.importorskip("distributed")
     options |= {"host": "127.0.0.1", "protocol": "tcp", "dashboard_address": None, "silence_logs": logging.CRITICAL}
     with distributed.LocalCluster(n_workers=workers, threads_per_worker=threads, **options) as cluster:
-        with distributed.Client(cluster) as client:
+        with distributed.Client(cluster) as client, configure({"dqlab.thread-safe": True}):
             yield client
 
 

@@ -1,0 +1,146 @@
+"""The default backend of a sweep: dqlab's own code runs in threads, and users' code in the calling thread.
+
+Users' code runs in the order of the grid. A lock would not do: code with a state, such as PyTorch's global generator,
+would then give results that depend on which thread comes first.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import queue
+import sys
+import traceback
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING, NamedTuple, TypeVar
+
+from .. import _checks
+from .user_code import UserCodeFinder
+
+if TYPE_CHECKING:
+    from .processes import Outcome, Task
+
+Trial = TypeVar("Trial", bound=Callable[..., object])
+Arguments = Mapping[str, object]
+
+_AHEAD = 2  # cells per thread that are submitted: no thread waits for work, and few drawn problems are in memory
+_POLL = 0.1  # seconds; on Windows, Ctrl-C does not interrupt a wait without a timeout
+_SERIAL = (
+    "jobs: your own code runs one call at a time, since it may not be thread-safe; to run it in parallel, pass "
+    'backend="loky" for processes, or backend="threading" if its calls share nothing that they change'
+)
+_DRAWING: set[Callable[..., object]] = set()
+
+
+def draws_problem(trial: Trial) -> Trial:
+    """Mark a trial of dqlab whose argument ``problem`` may be a function of the stream, or what that function returns.
+
+    A user's function is then called in the calling thread, and the run on its result can still go to another.
+    """
+    _DRAWING.add(trial)
+    return trial
+
+
+class Cell(NamedTuple):
+    """A cell that is ready to run."""
+
+    task: Task
+    has_user_code: bool
+
+
+class Planner:
+    """Decides which cells of one sweep may run in threads."""
+
+    def __init__(self, trial: Callable[..., object]) -> None:
+        self._trial = trial
+        self._finder = UserCodeFinder()
+        self._known: dict[int, bool] = {}  # by the id of the trial or of a value of the grid, which outlive the sweep
+
+    def has_user_code(self, arguments: Arguments) -> bool:
+        """Whether the trial, or one of these values of the grid, can lead to users' code."""
+        return any(self._inspect(value) for value in (self._trial, *arguments.values()))
+
+    def plan(self, index: int, run: Callable[..., Outcome], arguments: Arguments, stream: object) -> Cell:
+        """Prepare a cell; ``run(load)`` runs it, where ``load()`` returns the trial and its arguments."""
+        draw = arguments.get("problem")
+        is_marked = any(self._trial is trial for trial in _DRAWING)  # a user's trial need not be hashable
+        if not (is_marked and callable(draw) and self._inspect(draw)):
+            return Cell(functools.partial(run, lambda: (self._trial, arguments)), self.has_user_code(arguments))
+        try:
+            problem = draw(stream)
+        except Exception:
+            failure = index, None, traceback.format_exc()
+            return Cell(lambda: failure, has_user_code=False)
+        others = {name: value for name, value in arguments.items() if name != "problem"}
+        task = functools.partial(run, lambda: (self._trial, others | {"problem": problem}))
+        return Cell(task, self.has_user_code(others) or self._finder.finds(problem))
+
+    def _inspect(self, value: object) -> bool:
+        if id(value) not in self._known:
+            self._known[id(value)] = self._finder.finds(value)
+        return self._known[id(value)]
+
+
+def run_cells(cells: Iterable[Cell], jobs: int) -> Generator[Outcome, None, None]:
+    """Yield the outcomes of `cells` as they finish. Closing the generator abandons the rest."""
+    from multiprocessing.pool import ThreadPool  # unlike an executor's, its threads do not delay the exit after Ctrl-C
+
+    from joblib import cpu_count
+
+    threads = jobs if jobs > 0 else cpu_count() + 1 + jobs
+    if threads <= 1:
+        yield from (cell.task() for cell in cells)
+        return
+    ended: queue.SimpleQueue[Outcome | BaseException] = queue.SimpleQueue()
+    pending = 0
+    must_warn = jobs > 1
+    with ThreadPool(threads) as pool:
+        for cell in cells:
+            if cell.has_user_code:
+                yield from _collect(ended, pending)
+                pending = 0
+                if must_warn:
+                    _checks.warn(_SERIAL)
+                    must_warn = False
+                yield cell.task()
+                continue
+            pool.apply_async(cell.task, callback=ended.put, error_callback=ended.put)
+            pending += 1
+            if pending == _AHEAD * threads:
+                yield from _collect(ended, 1)
+                pending -= 1
+        yield from _collect(ended, pending)
+
+
+def _collect(ended: queue.SimpleQueue[Outcome | BaseException], count: int) -> Iterator[Outcome]:
+    """Wait for `count` outcomes."""
+    while count:
+        try:
+            outcome = ended.get(timeout=_POLL)
+        except queue.Empty:
+            continue
+        if isinstance(outcome, BaseException):
+            raise outcome
+        count -= 1
+        yield outcome
+
+
+def keep_torch_on_one_thread() -> int:
+    """Limit PyTorch, if it is loaded: like BLAS, it rounds sums differently on more threads. Returns how many it had."""
+    if not hasattr(sys.modules.get("torch"), "get_num_threads"):  # absent, or another thread is still importing it
+        return 1
+    before = int(sys.modules["torch"].get_num_threads())
+    if before > 1:
+        sys.modules["torch"].set_num_threads(1)
+    return before
+
+
+@contextlib.contextmanager
+def limit_torch_threads() -> Iterator[None]:
+    """Keep PyTorch on one thread within this block."""
+    before = keep_torch_on_one_thread()
+    try:
+        yield
+    finally:
+        if before > 1:
+            sys.modules["torch"].set_num_threads(before)
