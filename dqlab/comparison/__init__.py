@@ -15,8 +15,9 @@ from ..algorithms._engine.entry_point import run
 from ..figures.confidence_bands import COSTS, bands, curves
 from ..lab import TrialStream, sweep
 from ..lab.results import Sweep
+from ..lab.threads import draws_problem
+from . import choices, metrics, ranking, timed, tuning, variants
 from . import export as scripts
-from . import metrics, ranking, timed, tuning, variants
 from .bench import distortion
 from .bench.result import Distortion
 from .bench.samples import make_gradient, make_vector
@@ -71,14 +72,15 @@ def compare(
         count; seconds need a `link` among a method's options.
     metric : {"distance", "gap", "loss", "gradient_norm"}, optional
         The distance to the minimiser; f - f*; f; or the squared norm of the gradient. If the problem knows neither f*
-        nor its minimiser, "gap" computes f* by L-BFGS. The default is the gap for stochastic oracles, the loss for
-        methods with an l1 penalty (which it includes), the distance if the minimiser is known, and otherwise the gap
-        if f* is known, or else the loss. The result's ``metric`` says which.
+        nor its minimiser, "gap" computes f* by L-BFGS, from the entries' ``x0``. The default is the gap for stochastic
+        oracles, the loss for methods with an l1 penalty (which it includes), the distance if the minimiser is known,
+        and otherwise the gap if f* is known, or else the loss. The result's ``metric`` says which.
     accuracy : float
         A fraction of the metric's initial value: the table gives the cost of reaching it.
     stepsizes : sequence of float, optional
         Every method tries them in three separate trials, and then runs with its best one. Entries with
-        ``stepsize="theory"`` are left as they are. By default every method has its own step size.
+        ``stepsize="theory"``, or with step sizes in ``tune``, are left as they are. By default every method has its
+        own step size.
     extend : bool
         Whether to extend a grid of step sizes or multipliers, by up to eight values, while the best is at its edge.
     trials : int
@@ -89,9 +91,12 @@ def compare(
     links : dict, optional
         `dqlab.clock.Link` or `dqlab.clock.Clock` by name. Entries are then tuned and ranked by their time to the
         accuracy on each, see `Comparison.standings`; the budget, in steps or gradients, only ends the runs. The search
-        starts from `stepsizes`, goes beyond them if need be, and ends at a resolution of 2**(1/4).
+        starts from `stepsizes`, goes beyond them if need be, and ends at a resolution of 2**(1/4). The metric must
+        start above 0 and never be negative: for a loss that does not, choose "gap".
     **how
         store, backend, jobs, progress, changed: as for `dqlab.lab.sweep`. A store also holds the tuning trials.
+        By default your own functions and classes run one call at a time, so they may share a PyTorch model;
+        ``backend="loky"`` runs them in parallel processes.
 
     Returns
     -------
@@ -101,7 +106,7 @@ def compare(
     ------
     TypeError, ValueError
         For arguments of the wrong kind or range, for a metric that the problem or one of the methods does not have,
-        and if f* cannot be computed.
+        if f* cannot be computed, and with `links` for a metric that is negative or starts at 0.
 
     Warns
     -----
@@ -142,6 +147,8 @@ def compare(
     >>> timed = dq.compare(methods, digits, 128, links=links, **rules)
     >>> [settings.split(",")[0] for settings in timed.standings()["settings"]]
     ['local_steps=1', 'local_steps=4']
+    >>> timed.standings()["edge"].tolist()  # a warning says so too: on the slow link, try more local steps
+    ['', 'local_steps']
     """
     _checks.choice(unit, "unit", tuple(COSTS))
     if variants.TUNE in how:
@@ -167,16 +174,18 @@ def compare(
     trials = _checks.integer(trials, "trials", 1)
     trial: Callable[..., Any] = timed.run_to_accuracy if clocks else race
     if clocks:
-        plan = timed.tune_for_links(listed, timed.StepSearch(entries, common, sizes, seed, **how), clocks, example())
+        search = timed.StepSearch(entries, common, sizes, seed, fixed=variants.list_own_stepsizes(listed), **how)
+        plan = timed.tune_for_links(listed, search, clocks, example())
         found = plan._asdict() | {"stepsizes": {}, "links": clocks}
     else:
-        tuned = tuning.tune(race, entries, common, sizes, seed, extend, **how)
+        tuned, chosen = tuning.tune_for_budget(race, entries, listed, common, sizes, seed, extend, **how)
         found = tuned._asdict() | {"specs": variants.list_specs(given)}
         if listed:
-            found = variants.keep_chosen(
-                found, listed, tuning.choose_variants(race, tuned, listed, common, seed, **how)
-            )
+            found = variants.keep_chosen(found, listed, chosen)
     result = sweep(trial, common | {"method": found["entries"]}, trials, seed, **how)
+    if clocks:
+        timed.check_arrivals(result.frame)
+    result = choices.attach_choices(result, found, how.get("store"))
     metric = metrics.read_metric(result.frame) or metric
     return Comparison(
         result, problem=problem, budget=budget, unit=unit, accuracy=accuracy, seed=seed, metric=metric, **found
@@ -201,7 +210,8 @@ def _parametrise_metric(
         return {}
     if metric != "gap" or metrics.knows_minimum(example):
         return {"metric": [metric]}
-    return {"metric": [metric], "minima": {"L-BFGS": Minima.start(example, stream)}}
+    starts = [dict(entry.options).get("x0") for entry in entries.values()]
+    return {"metric": [metric], "minima": {"L-BFGS": Minima.start(example, stream, starts)}}
 
 
 def problem_of(problem: Any, seed: int = 0) -> Any:
@@ -213,6 +223,7 @@ def problem_of(problem: Any, seed: int = 0) -> Any:
     return specs.problem(problem, seed=seed)
 
 
+@draws_problem
 def race(
     stream: Any,
     method: Entry,

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
 import threading
+from collections.abc import Sequence
 from typing import Any
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from .. import _checks
+from ..lab.threads import limit_torch_threads
 from ..problems import gradient, value
 from ..streams import stream
 
@@ -22,17 +26,22 @@ REMEDY = "give the problem its minimiser, or choose the metric 'loss' or 'gradie
 class Minima:
     """f* of a comparison's problems, each computed once: of the one problem, or of the problem of every trial."""
 
-    def __init__(self, fixed: float | None = None) -> None:
+    def __init__(self, fixed: float | None = None, starts: Sequence[np.ndarray] = ()) -> None:
         self._fixed = fixed
+        self._starts = starts
         self._by_trial: dict[Any, float] = {}
         self._lock = threading.Lock()
 
     @classmethod
-    def start(cls, problem: Any, trial: Any = None) -> Minima:
-        """Solve the first problem now, so that a failure is raised before any run; `trial` has drawn it, if any."""
+    def start(cls, problem: Any, trial: Any = None, given: Sequence[ArrayLike | None] = ()) -> Minima:
+        """Solve the first problem now, so that a failure is raised before any run.
+
+        `trial` has drawn the problem, if it was drawn. `given` has the option x0 of every entry.
+        """
+        starts = list_starts(given, problem.dim)
         if trial is None:
-            return cls(compute_minimum(problem))
-        minima = cls()
+            return cls(compute_minimum(problem, *starts))
+        minima = cls(None, starts)
         minima.find(problem, trial)
         return minima
 
@@ -42,16 +51,32 @@ class Minima:
             return self._fixed
         with self._lock:
             if trial not in self._by_trial:
-                self._by_trial[trial] = compute_minimum(problem)
+                self._by_trial[trial] = compute_minimum(problem, *self._starts)
             return self._by_trial[trial]
 
     def __reduce__(self) -> tuple[Any, ...]:
         # The cache stays out of a store's fingerprint; other processes solve their drawn problems themselves.
-        return Minima, (self._fixed,)
+        return Minima, (self._fixed, self._starts) if self._starts else (self._fixed,)
 
 
-def compute_minimum(problem: Any) -> float:
-    """f*, by L-BFGS until rounding stops it. Of a nonconvex problem this is a local minimum.
+def list_starts(given: Sequence[ArrayLike | None], dim: int) -> list[np.ndarray]:
+    """The distinct points at which entries with these values of x0 start; empty if all start at 0, or at random."""
+    starts = {}
+    for x0 in given:
+        if x0 is None or isinstance(x0, str):
+            point = np.zeros(dim)
+        elif np.ndim(x0) == 2:  # a row per node
+            point = _checks.matrix(x0, "x0").mean(axis=0, dtype=np.float64)
+        else:
+            point = _checks.vector(x0, "x0", dim).astype(np.float64)
+        starts[point.tobytes()] = point
+    return list(starts.values()) if any(point.any() for point in starts.values()) else []
+
+
+def compute_minimum(problem: Any, *starts: np.ndarray) -> float:
+    """f*, by L-BFGS until rounding stops it: the least value from these starting points, or from 0 without any.
+
+    Of a nonconvex problem this is a local minimum.
 
     Raises
     ------
@@ -69,29 +94,51 @@ def compute_minimum(problem: Any) -> float:
 
     if not gradient.has(problem):
         raise ValueError(f"metric: 'gap' needs f*, which cannot be computed without exact gradients; {REMEDY}")
-    x = np.zeros(problem.dim)
-    if not gradient(problem, x).any():  # 0 may be a saddle point, as it is for a neural network
-        x = 0.1 * stream(0, "minimum").standard_normal(problem.dim)
-    with threadpool_limits(1, "blas"), np.errstate(all="ignore"):  # one thread: the same f* on any number of cores
-        initial = np.linalg.norm(gradient(problem, x))
-        for _ in range(RESTARTS):
-            x, exhausted = _descend(problem, x)
-            minimum, slope = _evaluate(problem, x)
-            if math.isfinite(minimum) and np.linalg.norm(slope) <= TOLERANCE * initial:
-                return minimum
-            if exhausted:  # a restart helps only after a failed line search
-                break
-        if not exhausted and math.isfinite(minimum) and np.linalg.norm(slope) <= SINGLE * initial:
-            _checks.warn(
-                "metric: rounding stopped the search for f* early, as it does for an objective in float32 (JAX's "
-                "default); gaps below about 1e-7 of the loss mean nothing. Use float64 for smaller ones"
-            )
-            return minimum
+    minima = []
+    errors = []
+    # One thread: the same f* on any number of cores.
+    with threadpool_limits(1, "blas"), limit_torch_threads(), np.errstate(all="ignore"):
+        for x in starts or [np.zeros(problem.dim)]:
+            try:
+                minima.append(_minimise(problem, x))
+            except ValueError as error:
+                errors.append(error)
+        if starts and not minima:  # from a start at the minimiser, the gradient cannot fall any further
+            with contextlib.suppress(ValueError, ArithmeticError):
+                minima.append(_minimise(problem, np.zeros(problem.dim)))
+    if not minima:
+        raise errors[0]
+    return min(minima)
+
+
+def _minimise(problem: Any, x: np.ndarray) -> float:
+    """The value at a stationary point that L-BFGS finds from x."""
+    if not _is_finite(*_evaluate(problem, x)):
         raise ValueError(
-            f"metric: 'gap' needs f*, but L-BFGS stopped at f = {minimum:.6g} with a gradient norm of "
-            f"{np.linalg.norm(slope):.1e} ({initial:.1e} at the start). The objective may be unbounded, nonsmooth or "
-            f"badly scaled, or its gradient wrong; {REMEDY}"
+            "metric: 'gap' needs f*, but the objective or its gradient is not finite where the methods start; "
+            "give an x0 in its domain"
         )
+    if not gradient(problem, x).any():  # x may be a saddle point, as 0 is for a neural network
+        x = x + 0.1 * stream(0, "minimum").standard_normal(problem.dim)
+    initial = np.linalg.norm(gradient(problem, x))
+    for _ in range(RESTARTS):
+        x, exhausted = _descend(problem, x)
+        minimum, slope = _evaluate(problem, x)
+        if math.isfinite(minimum) and np.linalg.norm(slope) <= TOLERANCE * initial:
+            return minimum
+        if exhausted:  # a restart helps only after a failed line search
+            break
+    if not exhausted and math.isfinite(minimum) and np.linalg.norm(slope) <= SINGLE * initial:
+        _checks.warn(
+            "metric: rounding stopped the search for f* early, as it does for an objective in float32 (JAX's "
+            "default); gaps below about 1e-7 of the loss mean nothing. Use float64 for smaller ones"
+        )
+        return minimum
+    raise ValueError(
+        f"metric: 'gap' needs f*, but L-BFGS stopped at f = {minimum:.6g} with a gradient norm of "
+        f"{np.linalg.norm(slope):.1e} ({initial:.1e} at the start). The objective may be unbounded, nonsmooth or "
+        f"badly scaled, or its gradient wrong; {REMEDY}"
+    )
 
 
 def _descend(problem: Any, x: np.ndarray) -> tuple[np.ndarray, bool]:
@@ -100,16 +147,30 @@ def _descend(problem: Any, x: np.ndarray) -> tuple[np.ndarray, bool]:
 
     options = {"maxiter": ITERATIONS, "maxfun": 2 * ITERATIONS, "maxcor": 30, "ftol": 0.0, "gtol": 0.0}
     last = x
+    initial = value(problem, x)
+    penalty = initial + abs(initial) + 1  # above the value of every iterate
+
+    def evaluate(point: np.ndarray) -> tuple[float, np.ndarray]:
+        # A line search may leave the objective's domain. It gives up at NaN or infinity, but retreats from a penalty.
+        if not np.isfinite(point).all():
+            return _evaluate(problem, point)
+        with contextlib.suppress(ValueError, ArithmeticError):  # as from math.log, or a Cholesky factorisation
+            loss, slope = _evaluate(problem, point)
+            if _is_finite(loss, slope):
+                return loss, slope
+        return penalty, np.zeros(point.size)
 
     def remember(point: np.ndarray) -> None:
         # On separable data f underflows to 0, after which the solver's iterates are NaN.
         nonlocal last
         last = point.copy() if np.isfinite(point).all() else last
 
-    found = minimize(
-        lambda x: _evaluate(problem, x), x, jac=True, method="L-BFGS-B", callback=remember, options=options
-    )
+    found = minimize(evaluate, x, jac=True, method="L-BFGS-B", callback=remember, options=options)
     return last, found.status == 1
+
+
+def _is_finite(loss: float, slope: np.ndarray) -> bool:
+    return math.isfinite(loss) and bool(np.isfinite(slope).all())
 
 
 def _evaluate(problem: Any, x: np.ndarray) -> tuple[float, np.ndarray]:

@@ -12,8 +12,8 @@ import numpy as np
 from ..figures import Line
 from ..figures.confidence_bands import COSTS, Curve, Quantity, bands, curves
 from ..lab.results import Sweep
+from . import choices, metrics, ranking
 from . import export as scripts
-from . import metrics, ranking
 from .entries import Entry
 from .variants import write_settings
 
@@ -34,7 +34,9 @@ class Comparison:
     multipliers : dict
         The tuned multiples of the theoretical step size, by method.
     edges : dict
-        "smallest" or "largest" for every method whose tuned value is at that edge of its grid.
+        For every method with a tuned value at an edge of its grid: "smallest" or "largest" if that is only its step
+        size or multiplier, and otherwise a text such as "largest momentum, smallest stepsize". A value below which
+        there is none, such as a momentum of 0 or one local step, is not at an edge.
     settings : dict
         The values that were chosen from the option ``tune``, by method.
     links : dict
@@ -62,7 +64,8 @@ class Comparison:
     def read(cls, path: Any) -> Comparison:
         """A comparison from a file that `save` wrote, or from its `store`, finished or not.
 
-        It has tables and plots, but not ``code()`` and ``toml()``.
+        It has tables and plots, but not ``code()`` and ``toml()``. The tuned values and their edges are those of the
+        last comparison that ended.
 
         Raises
         ------
@@ -78,7 +81,8 @@ class Comparison:
         budget, unit, accuracy = frame[["budget", "unit", "accuracy"]].iloc[0]
         entries = {name: Entry(None) for name in frame["method"].unique()}
         seed, metric = found.meta["seed"], metrics.read_metric(frame)
-        return cls(found, entries, None, float(budget), unit, float(accuracy), {}, seed, metric)
+        tuned = choices.read_choices(found, path)
+        return cls(found, entries, None, float(budget), unit, float(accuracy), seed=seed, metric=metric, **tuned)
 
     @property
     def trials(self) -> int:
@@ -139,7 +143,7 @@ class Comparison:
             - ``steps``, ``gradients`` per worker, and the bits on the ``uplink`` (all workers) and the ``downlink``
               (one broadcast): means at arrival. On a graph, every message counts as uplink once per neighbour.
             - ``compute`` and ``encode``: the seconds per gradient and per step that were charged.
-            - ``settings``: the tuned values; ``edge``: those at an end of their list of three or more numbers.
+            - ``settings``: the tuned values; ``edge``: the names of those at an edge of their grid.
         """
         from .timed.standings import rank_links
 
@@ -305,7 +309,8 @@ class Comparison:
 
     def write_table(self) -> str:
         """The table as text; with links, the main columns of the standings."""
-        table = self.standings().drop(columns=["compute", "encode", "edge"]) if self.picks else self.table()
+        hidden = ["compute", "encode"] if self.edges else ["compute", "encode", "edge"]
+        table = self.standings().drop(columns=hidden) if self.picks else self.table()
         return str(table.to_string(float_format="{:.3g}".format, na_rep=""))
 
 

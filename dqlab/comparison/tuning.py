@@ -5,18 +5,19 @@ from __future__ import annotations
 import hashlib
 import math
 import warnings
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
 import numpy as np
 
-from .. import _checks
 from ..lab import sweep
 from ..lab.store import FORMAT, Store
+from .edges import Edges, report_edges
 from .entries import MULTIPLIER, Entry, list_multipliers, set_option, uses_theory
 from .metrics import score_runs
 from .ranking import rank
+from .variants import Variant, list_own_stepsizes
 
 TRIALS = 3
 EXTENSIONS = 8  # the most values that are added to a grid
@@ -68,7 +69,7 @@ class Search:
         folder = None if self.store is None else inside(Path(self.store), key, self.seed)
         grid = {**self.common, "method": tried}
         with warnings.catch_warnings():  # step sizes that diverge are expected here; the final runs warn for themselves
-            warnings.filterwarnings("ignore", "quantizer: .* left its domain")
+            warnings.filterwarnings("ignore", "quantizer: .* left its domain|stepsize: the run diverged")
             self.frames.append(sweep(self.trial, grid, TRIALS, self.seed + 1, store=folder, **self.how).frame)
         for name, values in grids.items():
             self.grids[name] = [*self.grids.get(name, []), *values]
@@ -104,34 +105,63 @@ def tune(
     stepsizes: np.ndarray | None,
     seed: int,
     extend: bool = False,
+    *,
+    fixed: Collection[str] = (),
     **how: Any,
 ) -> Tuned:
     """Tune the entries that list multipliers, and with `stepsizes` all that do not ask for the theoretical step size.
 
-    The arguments are those of `best`; with `extend`, a grid grows while its best value is at an edge.
+    The arguments are those of `best`; with `extend`, a grid grows while its best value is at an edge. The entries
+    named in `fixed` keep their step size.
     """
     multiplied = {name: values for name, one in entries.items() if len(values := list_multipliers(one)) > 1}
     search = Search(trial, entries, common, seed, **how)
     if stepsizes is not None:
-        plain = {name: stepsizes.tolist() for name, one in entries.items() if not uses_theory(one)}
+        plain = {
+            name: stepsizes.tolist() for name, one in entries.items() if not uses_theory(one) and name not in fixed
+        }
         search.try_values(plain, np.unique(stepsizes).tolist())
     search.try_values(multiplied, [MULTIPLIER, multiplied])
     for _ in range(EXTENSIONS if extend else 0):
         added = {name: [step_beyond(search.grids[name], edge)] for name, edge in search.find_edges().items()}
         search.try_values(added, ["extension", added])
     chosen, edges = search.pick_best(), search.find_edges()
-    if edges:
-        listed = "; ".join(f"{name}: {chosen[name]:g}, the {edge}" for name, edge in edges.items())
-        remedy = "widen the grid" if extend else "widen the grid, or set extend to true"
-        _checks.warn(
-            f"tuning: the best value is at an edge of the grid ({listed}), so a better one may exist; {remedy}"
-        )
     return Tuned(
         {name: set_value(one, chosen[name]) if name in chosen else one for name, one in entries.items()},
         {name: value for name, value in chosen.items() if name not in multiplied},
         {name: chosen[name] for name in multiplied},
         edges,
     )
+
+
+def tune_for_budget(
+    trial: Callable[..., Any],
+    entries: Mapping[str, Entry],
+    listed: Mapping[str, Variant],
+    common: Mapping[str, Any],
+    stepsizes: np.ndarray | None,
+    seed: int,
+    extend: bool,
+    **how: Any,
+) -> tuple[Tuned, dict[str, str]]:
+    """Tune all entries, or their variants if any are `listed`; also returns the label of every entry's best variant.
+
+    The edges of the result are those of the best variants, and include the values of the option ``tune``.
+    """
+    tuned = tune(trial, entries, common, stepsizes, seed, extend, fixed=list_own_stepsizes(listed), **how)
+    chosen = choose_variants(trial, tuned, listed, common, seed, **how) if listed else {name: name for name in entries}
+    edges: dict[str, Edges] = {}
+    settings: dict[str, dict[str, object]] = {}
+    for name, label in chosen.items():
+        edges[name] = dict(listed[label].edges) if listed else {}
+        settings[name] = dict(listed[label].settings) if listed else {}
+        if label in tuned.edges:
+            key = MULTIPLIER if label in tuned.multipliers else "stepsize"
+            edges[name][key] = tuned.edges[label]
+            settings[name][key] = (tuned.stepsizes | tuned.multipliers)[label]
+    can_extend = not extend and any(label in tuned.edges for label in chosen.values())
+    described = report_edges(edges, settings, can_extend)
+    return tuned._replace(edges={chosen[name]: text for name, text in described.items()}), chosen
 
 
 def choose_variants(

@@ -7,6 +7,7 @@ import math
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
+from .edges import Edges, find_edges
 from .entries import as_tuple, find_fields
 from .keys import Unclear, plain
 
@@ -20,7 +21,7 @@ class Variant(NamedTuple):
     name: str
     settings: dict[str, Any]
     entry: Any  # as `compare` takes it
-    edges: tuple[str, ...] = ()  # the settings that are the least or the greatest of three or more numbers
+    edges: Edges
 
 
 def add_options(methods: Any, options: Mapping[str, Any] | None) -> Any:
@@ -71,7 +72,7 @@ def list_variants(methods: Any) -> dict[str, Variant]:
             raise Unclear(("methods", str(name), TUNE), f"expected at most {MAX_VARIANTS} combinations, got {count}")
         for values in itertools.product(*axes.values()):
             settings = dict(zip(axes, values, strict=True))
-            edges = tuple(key for key, value in settings.items() if is_at_edge(value, axes[key]))
+            edges = find_edges(settings, axes)
             variant = Variant(str(name), settings, apply_settings(str(name), entry, settings), edges)
             variants[write_label(str(name), settings)] = variant
     return variants
@@ -92,9 +93,9 @@ def flatten_grid(grid: Any, place: Sequence[str]) -> dict[str, list[Any]]:
     return axes
 
 
-def is_at_edge(value: Any, values: list[Any]) -> bool:
-    numeric = all(type(one) in (int, float) for one in values)
-    return numeric and len(values) > 2 and value in (min(values), max(values))
+def list_own_stepsizes(variants: Mapping[str, Variant]) -> set[str]:
+    """The labels of the variants whose step size comes from ``tune``, so that `stepsizes` must not replace it."""
+    return {label for label, variant in variants.items() if "stepsize" in map(plain, variant.settings)}
 
 
 def apply_settings(name: str, entry: Any, settings: Mapping[str, Any]) -> Any:

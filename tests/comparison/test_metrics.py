@@ -2,6 +2,7 @@
 
 import contextlib
 import io
+import math
 import tomllib
 
 import numpy as np
@@ -142,3 +143,56 @@ def test_the_gap_of_an_objective_in_single_precision():
     with pytest.warns(UserWarning, match="float32"):
         compared = dq.compare({"gd": ("gd", None, {"stepsize": 0.5})}, single, 40, metric="gap", **QUIET)
     assert compared.table().left.gd < 1e-5
+
+
+START = CURVATURES @ CENTRE**2 / 2  # of the quadratic without an offset
+TIMED = {"links": {"slow": dq.clock.Link(up=1e3)}, **QUIET}
+
+
+@pytest.mark.parametrize("offset", [-START, -10.0, -START / 2], ids=["starts at 0", "negative", "crosses 0"])
+@pytest.mark.parametrize("stepsizes", [None, [0.5]])
+def test_links_refuse_a_loss_that_is_not_positive(offset, stepsizes):
+    fast = {"fast": METHODS["fast"]}
+    with pytest.raises(ValueError, match="metric: with links, .* choose the metric 'gap'"):
+        dq.compare(fast, build_quadratic(offset), 40, metric="loss", stepsizes=stepsizes, **TIMED)
+
+
+def test_links_time_the_gap_of_any_loss_and_a_loss_whose_minimum_is_zero():
+    gaps = [CURVATURES @ (CENTRE * (1 - 0.5 * CURVATURES) ** t) ** 2 / 2 for t in range(40)]
+    expected = np.argmax(np.array(gaps) <= 1e-3 * START)
+    for offset, metric in ((-START, "gap"), (-10.0, "gap"), (0.0, "loss"), (-1e-16, "loss")):
+        compared = dq.compare({"fast": METHODS["fast"]}, build_quadratic(offset), 400, metric=metric, **TIMED)
+        assert compared.standings().steps.tolist() == [expected]
+
+
+def test_links_refuse_a_target_that_holds_at_the_start():
+    with pytest.raises(ValueError, match="it starts at 0; x0 is a stationary point"):
+        dq.compare(METHODS, build_quadratic(1.0), 5, metric="gradient_norm", options={"x0": CENTRE}, **TIMED)
+    with pytest.raises(ValueError, match="accuracy: with links, expected .* below 1"):
+        dq.compare(METHODS, build_quadratic(1.0), 5, metric="gap", accuracy=1, **TIMED)
+
+
+@pytest.mark.parametrize("log", [np.log, np.vectorize(math.log)], ids=["NaN outside", "raises outside"])
+@pytest.mark.parametrize("start", [0.01, 1.0, 50.0])
+@pytest.mark.parametrize("drawn", [False, True])
+def test_the_search_for_the_minimum_starts_at_x0_and_stays_in_the_domain(log, start, drawn):
+    c = np.array([0.5, 2.0, 100.0])
+    barrier = dq.problems.from_functions(lambda x: c @ x - log(x).sum(), lambda x: c - 1 / x, 3)
+    x0 = np.full(3, start)
+    entry = ("SGD", None, {"stepsize": 1e-6, "x0": x0})
+    compared = dq.compare({"SGD": entry}, (lambda stream: barrier) if drawn else barrier, 2, metric="gap", **QUIET)
+    gap = c @ x0 - np.log(x0).sum() - (3 + np.log(c).sum())
+    assert compared.sweep.frame.scale.tolist() == pytest.approx([gap, gap], abs=1e-9)
+
+
+def test_the_minimum_is_the_least_from_all_starts():
+    wells = dq.problems.from_functions(lambda x: (x[0] ** 2 - 4) ** 2 + x[0], lambda x: 4 * x * (x**2 - 4) + 1, 1)
+    methods = {name: ("SGD", None, {"stepsize": 0.02, "x0": [x0]}) for name, x0 in (("right", 2.1), ("left", -2.1))}
+    gaps = dq.compare(methods, wells, 50, metric="gap", **QUIET).table().gap
+    assert gaps["left"] < 1e-12 and gaps["right"] == pytest.approx(4, abs=0.01)
+
+
+def test_a_start_outside_the_domain_is_named():
+    barrier = dq.problems.from_functions(lambda x: np.sum(x - np.log(x)), lambda x: 1 - 1 / x, 3)
+    with pytest.raises(ValueError, match="not finite where the methods start; give an x0"):
+        dq.compare(METHODS, barrier, 2, metric="gap", **QUIET)

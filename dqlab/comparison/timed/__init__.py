@@ -10,13 +10,14 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from ...clock import Clock
+from ..edges import Edges, report_edges
 from ..entries import Entry
 from ..variants import Variant, write_label
-from .arrival import run_to_accuracy, time_arrivals
+from .arrival import check_arrivals, run_to_accuracy, time_arrivals
 from .search import Best, StepSearch
 from .timings import Stopwatch, build_links
 
-__all__ = ["StepSearch", "build_links", "run_to_accuracy", "tune_for_links"]
+__all__ = ["StepSearch", "build_links", "check_arrivals", "run_to_accuracy", "tune_for_links"]
 
 
 class Pick(NamedTuple):
@@ -34,6 +35,7 @@ class Plan(NamedTuple):
     entries: dict[str, Entry]
     picks: dict[str, dict[str, Pick]]  # by link and name
     specs: dict[str, Any]  # the entries as they were given, with their tuned values
+    edges: dict[str, str]  # as in `Comparison`
 
 
 def tune_for_links(
@@ -49,17 +51,21 @@ def tune_for_links(
         families.setdefault(variant.name, []).append(label)
     closest = [min(own, key=lambda label: best[label].score) for own in families.values()]
     search.refine_missed([label for label in closest if best[label].score[0]])
-    plan = Plan({}, {link: {} for link in links}, {})
+    plan = Plan({}, {link: {} for link in links}, {}, {})
+    edges: dict[str, Edges] = {}
     for link, clock in links.items():
         clocks = {label: stopwatch.settle(clock, one.entry) for label, one in best.items()}
         for name, own in families.items():
             label = min(own, key=lambda label: score_variant(best[label], clocks[label]))
             settings = variants[label].settings | best[label].settings
-            pick = Pick(write_label(name, settings), settings, variants[label].edges + best[label].edges, clocks[label])
+            own_edges = variants[label].edges | search.find_edges(label)
+            pick = Pick(write_label(name, settings), settings, tuple(own_edges), clocks[label])
+            edges[pick.label] = own_edges
             plan.picks[link][name], plan.entries[pick.label] = pick, best[label].entry
             if isinstance(variants[label].entry, Mapping):
                 plan.specs[pick.label] = {**variants[label].entry, **best[label].settings}
-    return plan
+    chosen = {pick.label: pick.settings for picks in plan.picks.values() for pick in picks.values()}
+    return plan._replace(edges=report_edges(edges, chosen, can_extend=False))
 
 
 def score_variant(best: Best, clock: Clock) -> tuple[bool, float]:

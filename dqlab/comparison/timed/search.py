@@ -9,16 +9,18 @@ from __future__ import annotations
 
 import math
 import warnings
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
 import numpy as np
 
 from ...lab import sweep
+from ...lab.threads import draws_problem
 from .. import tuning
+from ..edges import Edges, find_edges
 from ..entries import MULTIPLIER, Entry, list_multipliers, uses_theory
-from .arrival import COUNTS, run_to_accuracy
+from .arrival import check_arrivals, run_to_accuracy
 
 # Fractions of the budget, and the multiples of the best value that go on from there: longer runs prefer smaller steps.
 STAGES = {1 / 16: (4, 2, 1, 1 / 2, 1 / 4, 1 / 8), 1 / 4: (2, 1, 1 / 2, 1 / 4), 1: ()}
@@ -38,7 +40,6 @@ class Best(NamedTuple):
     value: float | None
     score: tuple[bool, float, float]  # whether it missed, then its error or its cost, then its error
     rows: Any
-    edges: tuple[str, ...] = ()
 
     @property
     def settings(self) -> dict[str, float]:
@@ -46,24 +47,39 @@ class Best(NamedTuple):
         return {} if self.value is None else {key: self.value}
 
 
+@draws_problem
 def run_attempt(stream: Any, method: str, attempts: Mapping[str, Attempt], budget: float, **common: Any) -> Any:
     """A tuning trial, without its curves."""
     entry, length = attempts[method]
     outputs = run_to_accuracy(stream, entry, budget=min(length, budget), **common)
-    return {name: outputs[name] for name in ("needed", "log_error", *COUNTS)}
+    return {name: value for name, value in outputs.items() if name not in ("cost", "left", "scale")}
 
 
 class StepSearch:
     """The tuning trials of a comparison with links; the arguments are those of `tuning.tune`."""
 
     def __init__(
-        self, entries: Mapping[str, Entry], common: Mapping[str, Any], stepsizes: Any, seed: int, **how: Any
+        self,
+        entries: Mapping[str, Entry],
+        common: Mapping[str, Any],
+        stepsizes: Any,
+        seed: int,
+        *,
+        fixed: Collection[str] = (),
+        **how: Any,
     ) -> None:
+        if common["accuracy"][0] >= 1:
+            raise ValueError(
+                f"accuracy: with links, expected a fraction of the initial value below 1, got {common['accuracy'][0]:g}"
+            )
         self.entries, self.common, self.seed, self.store, self.how = entries, common, seed, how.pop("store", None), how
-        self.grids = {label: list_values(entry, stepsizes) for label, entry in entries.items()}
+        self.grids = {
+            label: list_values(entry, None if label in fixed else stepsizes) for label, entry in entries.items()
+        }
         self.budget = common["budget"][0]
         self.best: dict[str, Best] = {}
-        self.tried: dict[str, set[Any]] = {label: set() for label in entries}
+        self.tried: dict[str, set[Any]] = {label: set() for label in entries}  # at the current stage
+        self.history: dict[str, list[float | None]] = {label: [] for label in entries}  # at any stage
 
     def find_best(self) -> dict[str, Best]:
         """Every entry with its best value."""
@@ -78,9 +94,12 @@ class StepSearch:
             moving = self.try_neighbours(moving, 2)
         for factor in FACTORS:
             self.try_neighbours(self.list_arrived(), factor)
-        for label in moving:
-            self.best[label] = self.best[label]._replace(edges=tuple(self.best[label].settings))
         return self.best
+
+    def find_edges(self, label: str) -> Edges:
+        """Whether an entry's best value is the smallest or the largest that was tried."""
+        settings = self.best[label].settings
+        return find_edges(settings, dict.fromkeys(settings, self.history[label]))
 
     def refine_missed(self, labels: list[str]) -> None:
         """Try the neighbours of these entries' best values, for the whole budget."""
@@ -118,11 +137,13 @@ class StepSearch:
         with warnings.catch_warnings(action="ignore", category=UserWarning):  # many diverge; final runs report theirs
             grid = {**self.common, "attempts": {"all": attempts}, "method": list(attempts)}  # one fingerprint for all
             frame = sweep(run_attempt, grid, tuning.TRIALS, self.seed + 1, store=folder, **self.how).frame
+        check_arrivals(frame)
         groups = dict(iter(frame.groupby("method"))) if not frame.empty else {}
         for label, value in new:
             rows = groups.get(f"{label} {value!r}", frame.iloc[:0])
             found = Best(self.apply(label, value), value, score_trials(rows), rows)
             self.tried[label].add(value)
+            self.history[label].append(value)
             if label not in self.best or found.score < self.best[label].score:
                 self.best[label] = found
 

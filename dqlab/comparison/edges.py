@@ -1,0 +1,62 @@
+"""Find and report tuned values at an edge of their grid, where a better value may lie beyond it."""
+
+from __future__ import annotations
+
+import numbers
+from collections.abc import Mapping, Sequence
+
+from .. import _checks
+from .entries import MULTIPLIER
+from .keys import plain
+
+SMALLEST = "smallest"
+LARGEST = "largest"
+STEP_KEYS = ("stepsize", MULTIPLIER)
+COUNTS = ("localsteps", "k", "kept")  # options that cannot be less than 1, as `plain` spells them
+
+Edges = dict[str, str]  # SMALLEST or LARGEST, by the name of the option
+
+
+def find_edges(settings: Mapping[str, object], grids: Mapping[str, Sequence[object]]) -> Edges:
+    """The settings that are the smallest or the largest of several numbers, unless no smaller value is possible."""
+    edges = {}
+    for key, value in settings.items():
+        tried = [float(one) for one in grids[key] if isinstance(one, numbers.Real) and not is_flag(one)]
+        if len(tried) < len(grids[key]) or len(set(tried)) < 2:
+            continue
+        least_possible = 1 if plain(key.rpartition(".")[2]) in COUNTS else 0
+        if value == max(tried):
+            edges[key] = LARGEST
+        elif value == min(tried) and value != least_possible:
+            edges[key] = SMALLEST
+    return edges
+
+
+def is_flag(value: object) -> bool:
+    """Whether a value is True or False, which Python counts as numbers."""
+    return isinstance(value, bool)
+
+
+def describe_edges(edges: Edges) -> str:
+    """The text of the column ``edge``: "largest" for a step size alone, and otherwise such as "largest momentum"."""
+    if len(edges) == 1 and set(edges) <= set(STEP_KEYS):
+        return next(iter(edges.values()))
+    return ", ".join(f"{edge} {key}" for key, edge in edges.items())
+
+
+def report_edges(
+    edges: Mapping[str, Edges], settings: Mapping[str, Mapping[str, object]], can_extend: bool
+) -> dict[str, str]:
+    """Warn once of the edges of all methods, and return their descriptions; `settings` has the chosen values."""
+    listed = [
+        f"{name}: {key}={settings[name][key]:g}, the {edge}" for name, own in edges.items() for key, edge in own.items()
+    ]
+    if listed:
+        remedy = (
+            "widen the grid, or set extend to true to widen that of the step size" if can_extend else "widen the grid"
+        )
+        _checks.warn(
+            f"tuning: the best value is at an edge of the grid ({'; '.join(listed)}), so a better one may exist; "
+            f"{remedy}"
+        )
+    return {name: describe_edges(own) for name, own in edges.items() if own}
