@@ -10,6 +10,7 @@ import dqlab as dq
 
 TARGET = Path(__file__).parent / "_static" / "readme.svg"
 CARD = TARGET.with_name("card.png")
+COLOURS = [dq.figures.PALETTE[name] for name in ("blue", "red", "green")] + ["#808080"]
 
 # A picture on its own has no page whose text colour it could take.
 STYLE = "<style>svg{color:#1f2328}@media(prefers-color-scheme:dark){svg{color:#e6edf3}}</style>"
@@ -23,23 +24,47 @@ def curve(name, run):
     return SimpleNamespace(name=name, distance=worst[:end], bits=run.bits[:end])
 
 
+def send_copies(problem: dq.problems.LeastSquares, steps: int) -> SimpleNamespace:
+    """Gradient descent on the worker, which sends one copy of its iterate after another, at one bit per step."""
+    single = dq.quantizers.Float32(problem.dim)
+    path = dq.algorithms.gd(problem, steps=steps, record="iterates").iterates
+    server = np.tile(path[0], (steps + 1, 1))
+    start = 0
+    while start < steps:
+        message = dq.quantizers.send(single, path[start])
+        start += message.nbits
+        server[start:] = dq.quantizers.receive(single, message)
+    return SimpleNamespace(distance=np.linalg.norm(server - problem.minimiser, axis=1), bits=np.arange(steps + 1))
+
+
+def run_heavy_ball(problem: dq.problems.LeastSquares, steps: int) -> dq.algorithms.Run:
+    """Polyak's parameters, with a slightly shorter step for the rounding errors of float16."""
+    high = problem.L**0.5
+    low = problem.mu**0.5
+    method = dq.algorithms.SGD(stepsize=0.995 * 4 / (high + low) ** 2, momentum=((high - low) / (high + low)) ** 2)
+    return dq.run(method, problem, dq.quantizers.Float16(problem.dim), steps=steps)
+
+
 def curves():
-    """Three ways to send the gradients of one problem."""
+    """Four ways for a server to follow the solution of one problem."""
     data = dq.data.load("diabetes")
     problem = dq.problems.LeastSquares.from_data(data.X, data.y)
     one_bit = dq.quantizers.InTurns(rate=0.1, dim=problem.dim)
-    feedback = dq.algorithms.ErrorFeedback(2 / (problem.L + problem.mu))  # the step size of the other two
     return [
         curve("DQ-GD", dq.algorithms.dq_gd(problem, one_bit, steps=6000)),
-        curve("signs, error feedback", dq.run(feedback, problem, dq.quantizers.ScaledSign(problem.dim), steps=6000)),
+        curve("float32 copies", send_copies(problem, steps=6000)),
+        curve("heavy ball, float16", run_heavy_ball(problem, steps=1000)),
         curve("GD, float64", dq.algorithms.gd(problem, steps=6000)),
     ]
 
 
 def describe(runs):
     """What each method sends until the relative error stays below 1e-6, as the README says it."""
-    quantized, signs, exact = (run.bits[-1] / 8000 for run in runs)
-    return f"DQ-GD sends {quantized:.2f} kB, signs with error feedback {signs:.0f} kB, and gradient descent {exact:.0f} kB."
+    quantized, copies, heavy, exact = (run.bits[-1] / 8000 for run in runs)
+    return (
+        f"DQ-GD sends {quantized:.2f} kB, the copies {copies:.2f} kB, heavy ball on float16 {heavy:.1f} kB, "
+        f"and gradient descent {exact:.0f} kB."
+    )
 
 
 def scale_axes(axes, runs):
@@ -53,8 +78,9 @@ def draw(runs):
     figure = dq.figures.convergence(runs, against="bits", title="relative error")
     scale_axes(figure.axes[0], runs)
     for lines in (figure.axes[0].lines, figure.legends[0].legend_handles):
-        signs = next(line for line in lines if line.get_label() == runs[1].name)
-        signs.set(color=dq.figures.PALETTE["red"], markerfacecolor="auto", markeredgecolor="auto")  # not DQ-GD's blue
+        for run, colour in zip(runs, COLOURS):
+            line = next(line for line in lines if line.get_label() == run.name)
+            line.set(color=colour, markerfacecolor="auto", markeredgecolor="auto")
     alt = f"Relative error against bits sent, on logarithmic axes. For an error of one in a million, {describe(runs)}"
     opening, rest = dq.figures.show(figure, alt=alt).svg.split(">", 1)
     return f"{opening}>{STYLE}{rest}\n"
@@ -75,14 +101,14 @@ def draw_card(runs):
         color="#444",
     )
     axes = figure.add_axes((0.09, 0.13, 0.86, 0.52))
-    for run, colour in zip(runs, ("#f5402a", "#0071bd", "#2f8477")):
+    for run, colour in zip(runs, COLOURS):
         axes.semilogy(run.bits, run.distance, color=colour, linewidth=5, label=run.name)
     scale_axes(axes, runs)
     axes.set_xlabel("bits sent", fontsize=18)
     axes.set_ylabel("relative error", fontsize=18)
     axes.tick_params(labelsize=15)
     axes.spines[["top", "right"]].set_visible(False)
-    axes.legend(fontsize=18, frameon=False, loc="lower center", bbox_to_anchor=(0.5, 0.98), ncols=3)
+    axes.legend(fontsize=17, frameon=False, loc="lower center", bbox_to_anchor=(0.5, 0.98), ncols=4, columnspacing=1)
     figure.savefig(CARD, metadata={"Software": None})
 
 

@@ -46,19 +46,26 @@ def test_the_example_of_the_front_page_runs():
 
 
 def test_the_results_are_those_of_the_measured_tables():
-    for name, words in [("EntropyCoded, 2", "`EntropyCoded`"), ("Eden, 2", "EDEN")]:
-        assert f"{read_row('speed/error-convnet.csv', name)['vNMSE']} with {words}" in README
     for model, rank in [("convnet", 2), ("transformer", 4)]:
         methods = ("hook()", f"PowerSGD(rank={rank})", "fp16")
         seconds = [read_row(f"race/{model}.csv", method, "2")["100 Mbit/s"].split()[0] for method in methods]
         assert re.search(r"\| {} s.*\| {} s with .*PowerSGD.* {} s with float16".format(*seconds), README)
-    speed = read_row("speed/send-one.csv", "LowPrecision, 7 levels")
-    assert f"{speed['NumPy']} times that of NumPy | {speed['fused kernel']} times that of a fused" in README
+
+
+def test_the_remark_on_qsgd_follows_from_the_measured_tables():
+    whole = read_row("speed/error-gaussian.csv", "LowPrecision, 7 levels")
+    slowdown = float(read_row("speed/error-gaussian.csv", "Blockwise QSGD, 7 levels")["Send"]) / float(whole["Send"])
+    page = (ROOT / "book" / "appendix" / "speed.md").read_text(encoding="utf8")
+    assert f"in the table above is {whole['vNMSE']}." in page
+    assert f"takes {slowdown:.0f} times as long" in page
+    assert slowdown > float(read_row("speed/send-one.csv", "LowPrecision, 7 levels")["NumPy"])
 
 
 def test_the_text_and_the_stored_picture_have_the_computed_sizes():
     picture = script("readme_picture")
-    sentence = picture.describe(picture.curves())
+    runs = picture.curves()
+    assert [run.name for run in sorted(runs, key=lambda run: run.bits[-1])[:2]] == ["float32 copies", "DQ-GD"]
+    sentence = picture.describe(runs)
     for page in (README, INTRO, picture.TARGET.read_text(encoding="utf8")):
         assert sentence in " ".join(page.split())
 
