@@ -14,6 +14,7 @@ _PLAIN = re.compile(r"[-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?|[-+]?inf(inity)?")
 # Fortran's 3.5D+02. Without a decimal point or a sign, as in 3D2, it is more likely an identifier.
 _FORTRAN = re.compile(r"[-+]?((\d+\.\d*|\.\d+)d[-+]?|\d+d[-+])\d+")
 _GROUPED = {sign: re.compile(rf"[-+]?[1-9]\d{{0,2}}({re.escape(sign)}\d{{3}})+") for sign in ",.' "}
+_SPACED = re.compile(r"\d[\s'\u2019]\d")
 _DECIMAL = {sign: re.compile(rf"[-+]?\d*{re.escape(sign)}\d*([ed][-+]?\d+)?", flags=re.IGNORECASE) for sign in ",."}
 
 
@@ -76,7 +77,8 @@ def decimal_sign(cells: Iterable[str]) -> str | None:
         if not signs:
             continue
         last = signs[-1]
-        if len(set(signs)) == 2 and number(cell, last) is not None:
+        has_thousands = len(set(signs)) == 2 or _SPACED.search(cell)
+        if has_thousands and number(cell, last) is not None:
             proven.add(last)
         elif _DECIMAL[last].fullmatch(cell):
             if _GROUPED[last].fullmatch(cell):

@@ -20,7 +20,13 @@ _FOREIGN = re.compile(
     "[\u00c0-\u00ff\u0152\u0153\u0160\u0161\u0178\u017d\u017e]{4}"  # four accented letters in a row: Cyrillic, Greek
     "|[A-Za-z][£¤¥¦§¬±²³µ¶¹¼½¾\u0192\u02c6\u2020\u2021\u2030][A-Za-z]|[£³¹\u0192][a-z]{2}"  # signs in words: Central Europe
     "|[a-z][\u0160\u0178\u017d\u00c0-\u00d6\u00d8-\u00de]|[A-Z][\u0160\u0178\u017d][a-z]"  # capitals in words: old Macs
+    # Polish, Czech, Slovak and Croatian letters of Windows-1250, where no Western word has what they turn into.
+    "|[a-z]{3}³|[A-Za-z]¿[a-z]|¯[a-z]|[aeiouy]œ|[Œœ][clmrw]|ñ[b-df-hj-np-tv-xz]|ê[bdgk]|[a-z]iæ\\b"
+    "|ø[áéìíý]|[áí]ø|[Èè][aeiíoku]|[áí]è|[a-z][ìù][a-z]"
 )
+# Turkish in Windows-1254 turns into Icelandic letters, but lacks the vowels that Icelandic is full of.
+_ICELANDIC_CONSONANTS = re.compile("[ðþÐÞÝ]|ý[a-z]")
+_ICELANDIC_VOWELS = re.compile("[áæíóøúÁÆÍÓØÚ]")
 
 
 def encoding(data: bytes, name: str) -> tuple[str, int]:
@@ -79,12 +85,18 @@ def _western(data: bytes, where: int, name: str) -> str:
     if _OF_UTF8.search(data):
         raise ValueError(f"{name}, line {line}: {_around(data, where)} is not UTF-8, but the rest is; {REMEDY}")
     try:
-        foreign = any(_FOREIGN.search(text) for text in pieces(data, "cp1252"))
+        foreign = any(_is_foreign(text) for text in pieces(data, "cp1252"))
     except UnicodeDecodeError as error:
         line, foreign = _line(data, error.start), True
     if foreign:
         raise ValueError(f"{name}, line {line}: {_around(data, where)} is in an encoding that cannot be told; {REMEDY}")
     return "cp1252"
+
+
+def _is_foreign(text: str) -> bool:
+    """Whether a text that was decoded as Windows-1252 shows signs of another encoding."""
+    is_turkish = _ICELANDIC_CONSONANTS.search(text) and not _ICELANDIC_VOWELS.search(text)
+    return bool(is_turkish or _FOREIGN.search(text))
 
 
 def _line(data: bytes, where: int) -> int:

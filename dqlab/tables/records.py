@@ -9,6 +9,8 @@ from typing import NamedTuple
 
 SEPARATORS = {",": "commas", ";": "semicolons", "\t": "tabs", "|": "bars"}
 
+LONGEST_CELL = 100 * 10**6  # characters; a picture pasted into a cell exceeds the csv module's default limit
+
 _SPACES = re.compile("[\u00a0\u2007\u202f]")  # spaces that keep words together
 _EDGES = " \t\r\n\f\v\0\ufeff\u200b\u00a0\u2007\u202f\u3000"
 _RULE = re.compile(r"[-\u2010-\u2015\u2212=_*~.]+")
@@ -24,6 +26,8 @@ class Record(NamedTuple):
     line: int
     cells: list[str]
     wrong: str = ""
+    verbatim: tuple[str, ...] = ()
+    """The cells before they were cleaned, if asked for."""
 
 
 def lines(text: str) -> list[str]:
@@ -51,16 +55,18 @@ def clean(cell: str) -> str:
     return cell if cell.isascii() else unicodedata.normalize("NFC", _SPACES.sub(" ", cell))
 
 
-def records(text: Iterable[str], separator: str, first: int = 1) -> Iterator[Record]:
+def records(text: Iterable[str], separator: str, first: int = 1, verbatim: bool = False) -> Iterator[Record]:
     """The records of lines, their cells clean.
 
     Parameters
     ----------
     text : iterable of str
-        Lines without their ends.
+        Lines, with or without their ends.
     separator : str
     first : int
         The number of the first line.
+    verbatim : bool
+        Whether each record also has its cells as they were written.
 
     Examples
     --------
@@ -73,7 +79,7 @@ def records(text: Iterable[str], separator: str, first: int = 1) -> Iterator[Rec
     def feed() -> Iterator[str]:
         while (one := put_back.popleft() if put_back else next(coming, None)) is not None:
             taken.append(one)
-            yield one + "\n"
+            yield one if one.endswith(("\n", "\r")) else one + "\n"
 
     def reader() -> Iterator[list[str]]:
         return csv.reader(feed(), delimiter=separator, skipinitialspace=separator != "\t", strict=True)
@@ -81,8 +87,10 @@ def records(text: Iterable[str], separator: str, first: int = 1) -> Iterator[Rec
     rows = reader()
     while True:
         taken.clear()
+        limit = csv.field_size_limit(LONGEST_CELL)  # it is global, so it is restored before the caller continues
         try:
             cells, wrong = next(rows), ""
+            cells = _keep_leading_spaces(cells, taken, separator) if verbatim else cells
         except StopIteration:
             return
         except csv.Error:  # a quote where no program writes one: the lines after this one are read on their own
@@ -90,8 +98,16 @@ def records(text: Iterable[str], separator: str, first: int = 1) -> Iterator[Rec
             put_back.extendleft(reversed(taken[1:]))
             del taken[1:]
             rows = reader()
-        yield Record(first, [clean(cell) for cell in cells], wrong)
+        finally:
+            csv.field_size_limit(limit)
+        yield Record(first, [clean(cell) for cell in cells], wrong, tuple(cells) if verbatim else ())
         first += len(taken)
+
+
+def _keep_leading_spaces(cells: list[str], text: list[str], separator: str) -> list[str]:
+    """The cells with the spaces after each separator, unless these stand before quotes, as people type them."""
+    spaced = next(csv.reader(text, delimiter=separator), cells)
+    return spaced if list(map(clean, spaced)) == list(map(clean, cells)) else cells
 
 
 def _typed(line: str, separator: str) -> tuple[list[str], str]:
