@@ -1,4 +1,4 @@
-"""The directive ``coursework``: what assignments there are, read from what students get."""
+"""The directives ``coursework`` and ``required-points``: tables of the assignments, read from what students get."""
 
 import re
 from pathlib import Path
@@ -7,6 +7,8 @@ import nbformat
 from docutils import nodes
 from docutils.statemachine import StringList
 from sphinx.util.docutils import SphinxDirective
+
+from dqlab.grading.masters import parse_optional
 
 COURSEWORK = Path(__file__).resolve().parents[1] / "coursework"
 ORDER = [
@@ -25,13 +27,18 @@ def assignments():
     return [name for name in ORDER if (COURSEWORK / f"{name}.ipynb").is_file()]
 
 
+def parse_points(text: str) -> float:
+    """The points that a question's text states."""
+    return float(re.search(r"(?<!\d)(\d+(?:\.\d+)?) points?", text)[1])
+
+
 def points(cells):
     """Points of the questions that tests grade, and of those that a person reads: questions without a check."""
     checked = {cell.id.removesuffix("-check") for cell in cells if cell.id.endswith("-check")}
     tested = by_hand = 0
     for cell in cells:
         if re.fullmatch(r"q\w+-text", cell.id):
-            value = float(re.search(r"(?<!\d)(\d+(?:\.\d+)?) points?", cell.source)[1])
+            value = parse_points(cell.source)
             tested += value * (cell.id.removesuffix("-text") in checked)
             by_hand += value * (cell.id.removesuffix("-text") not in checked)
     return tested, by_hand
@@ -59,19 +66,47 @@ def row(name):
     return f"| [](/book/coursework/{name}.ipynb) | {work} | {', '.join(needs(opening))} |"
 
 
+def describe_required(name: str) -> str:
+    """One line of the table of required points. The public copy has no masters, whose fields the headings repeat."""
+    cells = nbformat.read(COURSEWORK / f"{name}.ipynb", as_version=4).cells
+    required = 0.0
+    listed = []
+    for cell in cells:
+        if question := re.fullmatch(r"q(\w+)-text", cell.id):
+            value = parse_points(cell.source)
+            optional = parse_optional(cell.source, value)
+            required += value - optional
+            if optional:
+                listed.append(question[1] if optional == value else f"{optional:g} points of {question[1]}")
+    return f"| [](/book/coursework/{name}.ipynb) | {', '.join(listed) or 'none'} | {required:g} |"
+
+
 class Coursework(SphinxDirective):
     """A table of all assignments."""
+
+    header = "| Assignment | Time and points | Read first |"
+    classes = ["dq-coursework"]
+    describe = staticmethod(row)
 
     def run(self):
         rows = []
         for name in assignments():
             self.env.note_dependency(str(COURSEWORK / f"{name}.ipynb"))
-            rows.append(row(name))
-        head = ["| Assignment | Time and points | Read first |", "|---|---|---|"]
-        box = nodes.container(classes=["dq-coursework"])
+            rows.append(self.describe(name))
+        head = [self.header, "|---|---|---|"]
+        box = nodes.container(classes=list(self.classes))
         self.state.nested_parse(StringList([*head, *rows], "coursework"), self.content_offset, box)
         return [box]
 
 
+class RequiredPoints(Coursework):
+    """A table of each assignment's optional questions and required points."""
+
+    header = "| Assignment | Optional questions | Required points |"
+    classes = []
+    describe = staticmethod(describe_required)
+
+
 def setup(app):
+    app.add_directive("required-points", RequiredPoints)
     app.add_directive("coursework", Coursework)

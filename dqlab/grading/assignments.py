@@ -16,6 +16,7 @@ from pathlib import Path
 import nbformat
 
 from . import handout, lint, masters
+from .state import terms
 
 # Otter's configuration, the same for every assignment, whatever its master says.
 CONFIG = """# ASSIGNMENT CONFIG
@@ -32,7 +33,7 @@ generate:
   show_stdout: false
   show_hidden: false
 """
-TERM = re.compile(r'term="([^"]*)"')
+TERM = terms.IN_CODE
 PROMPT = re.compile(r'^"""\s*# BEGIN PROMPT\n.*?"""\s*# END PROMPT\n?', re.DOTALL | re.MULTILINE)
 SOLUTION = re.compile(r"^[ \t]*# (BEGIN|END) SOLUTION( NO PROMPT)?\n?|[ \t]*# SOLUTION( NO PROMPT)?$", re.MULTILINE)
 EPOCH = (1980, 1, 1, 0, 0, 0)
@@ -59,17 +60,18 @@ def otter_assign(master, folder, term=None):
         if cell.cell_type == "code":
             cell.outputs, cell.execution_count = [], None
     for question in master.questions:
-        announce(notebook.cells[question.block("text")[0].number - 1], question.points)
+        announce(notebook.cells[question.block("text")[0].number - 1], question.points, question.optional)
     nbformat.write(notebook, folder / f"{master.name}.ipynb")
     main(str(folder / f"{master.name}.ipynb"), str(folder / "dist"), no_run_tests=True, no_pdfs=True)
     return folder / "dist"
 
 
-def announce(cell, points):
+def announce(cell, points, optional=0):
     """Write a question's points behind its heading, if they are not there."""
     first, newline, rest = cell.source.partition("\n")
     if first.startswith("#") and not lint.STATED.search(first):
-        cell.source = f"{first} ({points} point{'s' * (points != 1)}){newline}{rest}"
+        optional = 0 if masters.OPTIONAL.search(first) else optional
+        cell.source = f"{first} ({masters.describe_points(points, optional)}){newline}{rest}"
 
 
 def tidied(path):
@@ -154,7 +156,7 @@ def products(master, term=None):
     if found:
         raise ValueError("\n".join(found))
     name = master.name
-    term = term or next(m[1] for cell in master.cells for m in [TERM.search(cell.source)] if m)
+    term = terms.check(term or terms.find_in_master(master))
     built = f"_build/coursework/{name}"
     with tempfile.TemporaryDirectory() as folder:
         dist = otter_assign(master, Path(folder), term)
@@ -187,9 +189,14 @@ def main(arguments=None, prog=None):
     """Make the products of the named assignments, or of all; a broken master is reported and makes none."""
     parser = argparse.ArgumentParser(prog, description="Make notebooks, graders and handouts from the masters.")
     parser.add_argument("names", nargs="*", help="assignments; all if none is named")
-    parser.add_argument("--term", help="a new edition: every term in the products becomes this one")
+    parser.add_argument("--term", help=f"a new edition; stored in {terms.FILE} for later runs and for grading")
     parser.add_argument("--root", type=Path, default=Path.cwd(), help="the project's folder (default: here)")
     options = parser.parse_args(arguments)
+    if options.term:
+        try:
+            terms.check(options.term)
+        except ValueError as error:
+            parser.error(str(error))
     folder = options.root / "book" / "coursework" / "masters"
     known = {path.stem: path for path in sorted(folder.glob("*.ipynb"))}
     unknown = set(options.names) - set(known)
@@ -197,17 +204,25 @@ def main(arguments=None, prog=None):
         sys.exit(
             f"No master {', '.join(sorted(unknown)) or 'at all'} in {folder}; there are: {', '.join(known) or 'none'}"
         )
-    broken = False
+    broken, made = False, {}
     for name in options.names or known:
         try:
             master = masters.read(known[name])
-            write(products(master, options.term), options.root)
+            stored = terms.find(options.root, master)
+            term = options.term or stored
+            write(products(master, term), options.root)
         except ValueError as error:
             print(f"{name} is broken; nothing was written.\n{error}", file=sys.stderr)
             broken = True
             continue
         by_hand = sum(question.points for question in master.questions if question.manual)
-        print(f"{name}: {len(master.questions)} questions, {master.points} points ({by_hand} by hand)")
+        required = master.points - sum(question.optional for question in master.questions)
+        counts = f"{len(master.questions)} questions, {master.points} points ({by_hand} by hand), {required:g} required"
+        print(f"{name}: {counts}; term {term}" + (f" (was {stored})" if term != stored else ""))
+        made[name] = term
+    if made:
+        terms.store(options.root, made, is_new_course=bool(options.term and not options.names))
+        print(f"The term is stored in {terms.FILE}: keep that file in git.")
     print("Students: book/coursework/. Instructors: _build/coursework/.")
     sys.exit(broken)
 

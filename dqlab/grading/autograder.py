@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from . import masters
+from .state import terms
 
 
 class Test(NamedTuple):
@@ -29,6 +30,7 @@ class Question(NamedTuple):
     tests: tuple
     prompt: str
     rubric: str
+    optional: float = 0.0
 
     @property
     def title(self):
@@ -51,15 +53,30 @@ class Autograder(NamedTuple):
     solution: Path
     questions: tuple
     digest: str
+    chosen_full_marks: float | None = None
 
     @property
     def points(self):
         """The largest possible number of points, by tests and by hand."""
         return sum(question.points for question in self.questions)
 
+    @property
+    def required_points(self) -> float:
+        """The points that are not optional; all points if every question is optional."""
+        return self.points - sum(question.optional for question in self.questions) or self.points
+
+    @property
+    def full_marks(self) -> float:
+        """The points that earn the best grade: the chosen number, or else the required points."""
+        return self.chosen_full_marks or self.required_points
+
+    def cap(self, total: float) -> float:
+        """The points that count: a total above full marks counts as full marks."""
+        return min(total, self.full_marks)
+
 
 def load(name, root):
-    """Read an assignment's autograder; make it first if it is missing or older than its master.
+    """Read an assignment's autograder; make it first if it is missing, older than its master, or of another term.
 
     Parameters
     ----------
@@ -93,8 +110,10 @@ def load(name, root):
         raise ValueError(f"assignment: there is no master {path.name}; there are: {known}")
     master, folder = masters.read(path), root / "_build" / "coursework" / name
     archive, solution = folder / "autograder.zip", folder / "solution.ipynb"
-    if not archive.is_file() or not solution.is_file() or archive.stat().st_mtime < path.stat().st_mtime:
-        _make(master, root, _about(archive).get("term"))
+    term = terms.find(root, master)
+    is_built = archive.is_file() and solution.is_file()
+    if not is_built or archive.stat().st_mtime < path.stat().st_mtime or _about(archive).get("term") != term:
+        _make(master, root, term)
     about, tests = _about(archive), _test_files(archive)
     questions = tuple(_question(question, tests.get(question.name)) for question in master.questions)
     digest = hashlib.blake2b(repr(questions).encode() + archive.read_bytes(), digest_size=16).hexdigest()
@@ -102,7 +121,7 @@ def load(name, root):
 
 
 def _make(master, root, term):
-    """Make the instructor's files of an assignment, for its latest term; the students' files are not touched."""
+    """Make the instructor's files of an assignment for a term; the students' files are not touched."""
     from . import assignments
 
     made = assignments.products(master, term)
@@ -132,7 +151,8 @@ def _question(question, file):
     prompt = "\n\n".join(cell.source for cell in question.block("text") if cell.kind == "markdown")
     rubric = re.search(r"(?ims)^\W*rubric\b.*", prompt)
     rubric = rubric.group() if rubric else ""
-    return Question(question.name, total, question.manual, question.all_or_nothing, tests, prompt, rubric)
+    optional = float(question.optional)
+    return Question(question.name, total, question.manual, question.all_or_nothing, tests, prompt, rubric, optional)
 
 
 def _test(case):

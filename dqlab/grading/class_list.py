@@ -9,7 +9,13 @@ from .marks import Grade
 from .people import Student
 from .submissions import Submission
 
-TITLES = {"missing": "Nothing handed in", "late": "Late", "group": "Group members", "term": "Notebooks of another term"}
+TITLES = {
+    "changed": "Changed since it was marked",
+    "missing": "Nothing handed in",
+    "late": "Late",
+    "group": "Group members",
+    "term": "Notebooks of another term",
+}
 
 
 def complete_grades(
@@ -47,6 +53,16 @@ def complete_grades(
             absent = marks.grade(autograder, Submission(student.id, "", None, "nothing was handed in"))
             rows[student.id] = absent._replace(listed=(("missing", student.name),))
     return [rows[student] for student in sorted(rows)]
+
+
+def flag_changed(grade: Grade) -> Grade:
+    """Flag the questions that wait again because their mark by hand was for another answer."""
+    changes = []
+    for mark in grade.marks:
+        if mark.earlier:
+            tests = "" if mark.manual else f", the tests now give {mark.by_tests:g}"
+            changes.append(f"{mark.question} (had {mark.earlier[0]:g} of {mark.possible:g}{tests})")
+    return _add_to_list(grade, "changed", f"changed since it was marked: {', '.join(changes)}" if changes else "")
 
 
 def collect_names(found: Sequence[Submission], roster: Sequence[Student]) -> dict[str, str]:

@@ -91,6 +91,7 @@ def instructor_page(autograder, grades, links, complaints=(), marking=None, name
     """
     ordered = sorted(grades, key=lambda grade: (not (grade.reason or grade.flags), grade.student))
     present = [grade for grade in grades if not grade.is_missing]
+    totals = [autograder.cap(grade.total) for grade in present]
     return _template("index.html").render(
         autograder=autograder,
         grades=ordered,
@@ -100,9 +101,9 @@ def instructor_page(autograder, grades, links, complaints=(), marking=None, name
         marking=marking or {},
         submitted=sum(grade.is_submission for grade in grades),
         lists=class_list.collect_lists(grades),
-        bars=histogram([grade.total for grade in present], autograder.points),
+        bars=histogram(totals, autograder.full_marks),
         means=_means(autograder, present),
-        median=statistics.median([grade.total for grade in present]) if present else 0,
+        median=statistics.median(totals) if present else 0,
         waiting=sum(bool(grade.pending) for grade in grades if grade.is_submission),
         troubled=sum(bool(grade.reason or grade.flags) for grade in grades),
     )

@@ -40,6 +40,7 @@ from . import (
     unanswered,
 )
 from .gradebook import uploads
+from .state import fingerprints, history, scale
 
 REFERENCE = "reference"
 
@@ -78,6 +79,7 @@ def grade(
     due=None,
     column=None,
     out_of=None,
+    full_marks=None,
 ):
     """Grade all submissions in a folder.
 
@@ -105,6 +107,8 @@ def grade(
         The gradebook's column for the marks; by default the one with the assignment's title, or a new one.
     out_of : float, optional
         The maximum of that column, if the gradebook does not give it.
+    full_marks : float, optional
+        The points that earn the best grade; by default those of the last run in `out`, or else the required points.
 
     Returns
     -------
@@ -125,15 +129,20 @@ def grade(
         raise ValueError(f"submissions: there is no notebook in {folder}")
     limits = sandbox.Limits() if limits is None else limits
     graded = autograder.load(assignment or guess(found), root)
+    chosen = scale.choose(out, graded, full_marks)
+    graded = scale.apply(chosen, graded)
     target = uploads.choose_target(sheet, graded, out, column, out_of) if sheet else None
     hidden = (folder, out, root / "book" / "coursework" / "masters", root / "_build")
     caches = graded.zip.parent / "caches" / SOURCE_DIGEST[:16]
     setting = Setting(graded, limits, out, caches, hidden)
     (out / "results").mkdir(parents=True, exist_ok=True)
+    history.History(out).store()  # now, while the results are those that the marker saw
+    print(f"Grading {graded.name}, term {graded.term}.", flush=True)
     warm(setting)
     found = [_right_assignment(one, graded.name) for one in found]
     wanted = [one for one in found if one.is_there]
     results = _run_all(setting, wanted, jobs or cpu_count(), progress)
+    scale.store(out, chosen)
     return report(setting, found, results, unclaimed, students, due, target)
 
 
@@ -230,7 +239,7 @@ def _run_all(setting, wanted, jobs, progress):
 def _result(setting, one):
     """(student, result) of one submission, from disk if it has been graded."""
     data, student, beside = one.data, one.numbers or one.student.partition("#")[0], submissions.photographs(one)
-    listed = "".join(f"{name}\0{file.size}\0" for name, file in beside.items()).encode()
+    listed = "".join(f"{name}\0{fingerprints.digest_file(file)}\0" for name, file in beside.items()).encode()
     path = setting.out / "results" / f"{setting.key(data + listed, student)}.json"
     if path.is_file():
         return one.student, json.loads(path.read_text(encoding="utf8"))
@@ -279,11 +288,9 @@ def report(setting, found, results, unclaimed=(), roster=(), due=None, target=No
     -------
     list of dqlab.grading.marks.Grade
     """
-    table = setting.out / "manual.csv"
     grades = [_graded(setting, one, results.get(one.student)) for one in found]
     grades = class_list.complete_grades(setting.autograder, found, grades, roster, due)
-    by_hand.write_template(table, grades)
-    grades, complaints = by_hand.merge(table, grades)
+    grades, complaints = _add_marks_by_hand(setting.out, found, results, grades)
     complaints += class_list.check_times(found, due)
     if unclaimed:
         names = ", ".join(unclaimed[:20]) + (f" and {len(unclaimed) - 20} more" if len(unclaimed) > 20 else "")
@@ -292,10 +299,31 @@ def report(setting, found, results, unclaimed=(), roster=(), due=None, target=No
     ran = {student: result["notebook"] for student, result in results.items() if "notebook" in result}
     write_uploads = functools.partial(uploads.write, setting.out, setting.autograder, found, grades, target)
     names = class_list.collect_names(found, roster)
-    reports.write(setting.out, setting.autograder, grades, given, complaints, ran, names, write_uploads)
+    notes = [*scale.read_notes(setting.out), *complaints]
+    reports.write(setting.out, setting.autograder, grades, given, notes, ran, names, write_uploads)
     for complaint in complaints:
         print(complaint, file=sys.stderr)
     return grades
+
+
+def _add_marks_by_hand(
+    out: Path, found: list[submissions.Submission], results: dict[str, dict], grades: list[marks.Grade]
+) -> tuple[list[marks.Grade], list[str]]:
+    """The grades with the marks of ``manual.csv`` that are for their answers, and complaints about that table."""
+    by_student = {one.student: one for one in found}
+    answered = {}
+    for one in grades:
+        author = one.partner_of or one.student
+        result = results.get(author, {})
+        written, notebook = result.get("answers", {}), result.get("notebook", [])
+        answered[one.student] = fingerprints.take(one, by_student.get(author), written, notebook)
+    table = out / "manual.csv"
+    past = history.History(out)
+    by_hand.write_template(table, grades)
+    grades, complaints = by_hand.merge(table, grades, past, answered)
+    past.store()
+    by_hand.request_new_marks(table, grades)
+    return [class_list.flag_changed(one) for one in grades], complaints
 
 
 def summary(setting_out, grades):
@@ -318,7 +346,7 @@ def summary(setting_out, grades):
     waiting = sum(bool(one.pending) for one in grades if one.is_submission)
     if waiting:
         lines.append(f"{waiting} wait for marks by hand: fill in {Path(setting_out) / 'manual.csv'} and grade again.")
-    lines += uploads.read_notes(setting_out)
+    lines += scale.read_notes(setting_out) + uploads.read_notes(setting_out)
     return "\n".join("".join(c if c.isprintable() else "?" for c in line) for line in lines)
 
 
@@ -341,6 +369,7 @@ def main(arguments=None, prog=None):
     parser.add_argument("--roster", type=Path, help="a platform's gradebook or class list, or a CSV with student_id")
     parser.add_argument("--column", help="the gradebook's column for the marks (default: by the assignment's title)")
     parser.add_argument("--out-of", type=float, help="that column's maximum, if the gradebook does not give it")
+    parser.add_argument("--full-marks", type=float, help="points for the best grade (default: the required points)")
     parser.add_argument("--due", type=_parse_deadline, help='list later work as late, e.g. "2026-10-05 23:59"')
     parser.add_argument(
         "--time", type=float, default=120.0, help="seconds of processor time for a submission (default: 120)"
@@ -363,6 +392,7 @@ def main(arguments=None, prog=None):
     limits = sandbox.Limits(given.time, max(given.time / 4, min(given.time, 5.0)), int(given.memory * 2**30))
     try:
         options = {"jobs": given.jobs, "due": given.due, "column": given.column, "out_of": given.out_of}
+        options["full_marks"] = given.full_marks
         grades = grade(given.submissions, given.out, given.root, given.assignment, given.roster, limits, **options)
     except ValueError as error:
         sys.exit(str(error))

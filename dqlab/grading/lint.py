@@ -4,7 +4,7 @@ import ast
 import re
 from collections import Counter
 
-from .masters import test_config
+from .masters import Question, describe_points, parse_optional, test_config
 
 # What reads well in the book but not in Colab, VS Code or print.
 DIRECTIVE = re.compile(r"^\s*(?::{3,}|`{3,})\{\w|\{\w[\w:-]*\}`", re.MULTILINE)
@@ -52,7 +52,7 @@ def problems(master):
     if found:  # below, code is parsed
         return [f"{master.path.name}, {line}" for line in found]
     for question in master.questions:
-        found += heading(question) + points(question)
+        found += (heading(question) + points(question)) or optional(question)
         found += manual(question) if question.manual else autograded(question)
     found += names(master)
     found += published(master)
@@ -128,6 +128,22 @@ def points(question):
     if isinstance(question.points, (int, float)) and not isinstance(question.points, bool) and question.points > 0:
         return []
     return [f"question {question.name}: points are {question.points!r}; write a number above 0"]
+
+
+def optional(question: Question) -> list[str]:
+    """A question's optional points are among its points, and its heading tells students of them."""
+    where = f"question {question.name}"
+    if not isinstance(question.optional, (int, float)) or not 0 <= question.optional <= question.points:
+        return [
+            f"{where}: optional is {question.optional!r}; write true, false, or how many of its points are optional"
+        ]
+    first = next(cell.source for cell in question.block("text") if cell.kind == "markdown").partition("\n")[0]
+    said = parse_optional(first, question.points)
+    is_completed_later = not said and not STATED.search(first)
+    if said == question.optional or is_completed_later:
+        return []
+    stated = describe_points(question.points, question.optional)
+    return [f"{where}: its heading and its field `optional` disagree; write ({stated}), or change the field"]
 
 
 def autograded(question):

@@ -7,6 +7,8 @@ class Mark(NamedTuple):
     """A student's points in one question; ``points`` is None until it is marked by hand.
 
     ``unanswered`` is true where a manual question has 0 because it has no answer, and no marker has said otherwise.
+    ``earlier`` has the points and the comment that a marker gave for another answer, while the question waits again;
+    ``by_tests`` is then what the tests give now.
     """
 
     question: str
@@ -17,6 +19,8 @@ class Mark(NamedTuple):
     reason: str = ""
     comment: str = ""
     unanswered: bool = False
+    earlier: tuple = ()
+    by_tests: float = 0
 
 
 class Grade(NamedTuple):
@@ -48,7 +52,7 @@ class Grade(NamedTuple):
     @property
     def auto(self):
         """Points by tests."""
-        return _tidy(sum(mark.points for mark in self.marks if not mark.manual))
+        return _tidy(sum(mark.points or 0 for mark in self.marks if not mark.manual))
 
     @property
     def by_hand(self):

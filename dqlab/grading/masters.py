@@ -10,6 +10,7 @@ import yaml
 MARK = re.compile(r"# (BEGIN|END) (QUESTION|SOLUTION|PROMPT|TESTS)\b", re.IGNORECASE)
 CONFIG = "# ASSIGNMENT CONFIG"
 TEST_CONFIG = re.compile(r'\A"""\s*# BEGIN TEST CONFIG\n(.*?)"""\s*# END TEST CONFIG\n', re.DOTALL)
+OPTIONAL = re.compile(r"[(,] ?[*_]?(?:(\d+(?:\.\d+)?) of them )?optional[*_]?[,)]", re.IGNORECASE)
 
 
 class Cell(NamedTuple):
@@ -23,13 +24,14 @@ class Cell(NamedTuple):
 
 
 class Question(NamedTuple):
-    """A question: what its configuration says, and its cells."""
+    """A question: what its configuration says, and its cells. ``optional`` is how many of its points are optional."""
 
     name: str
     points: float
     manual: bool
     all_or_nothing: bool
     cells: tuple
+    optional: float = 0
 
     def block(self, block):
         """The cells of one block, e.g. "tests"."""
@@ -134,11 +136,43 @@ def split(path, cells):
         if kind != "question":
             block = kind if begins else ""
         elif not begins:
-            questions.append(Question(**config, cells=tuple(placed[start:])))
+            questions.append(_build_question(config, tuple(placed[start:])))
             config = None
     if config:
         raise ValueError(f"{path.name}, question {config['name']}: it never ends; add a raw cell # END QUESTION")
     return placed, questions
+
+
+def _build_question(config: dict, cells: tuple[Cell, ...]) -> Question:
+    question = Question(**config, cells=cells)
+    if "optional" not in config:  # masters of earlier releases say it only in the heading
+        text = next((cell.source for cell in question.block("text") if cell.kind == "markdown"), "")
+        return question._replace(optional=parse_optional(text, question.points))
+    return question._replace(optional=question.points) if question.optional is True else question
+
+
+def parse_optional(text: str, points: float) -> float:
+    """How many of a question's points the first line of its text calls optional.
+
+    >>> [parse_optional(f"### Question 8 (11 points{more})", 11) for more in ("", ", optional", ", 3 of them optional")]
+    [0, 11, 3.0]
+    """
+    said = OPTIONAL.search(text.partition("\n")[0])
+    if not said:
+        return 0
+    return float(said[1]) if said[1] else points
+
+
+def describe_points(points: float, optional: float) -> str:
+    """A question's points as its heading states them.
+
+    >>> describe_points(1, 0), describe_points(11, 3)
+    ('1 point', '11 points, 3 of them optional')
+    """
+    stated = f"{points:g} point{'s' * (points != 1)}"
+    if not optional:
+        return stated
+    return f"{stated}, optional" if optional == points else f"{stated}, {optional:g} of them optional"
 
 
 def misplaced(begins, kind, question, block):
@@ -156,10 +190,10 @@ def misplaced(begins, kind, question, block):
 def question_config(path, number, source):
     """A question's configuration, complete."""
     found = settings(path, number, source)
-    unknown = set(found) - {"name", "points", "manual", "all_or_nothing"}
+    unknown = set(found) - {"name", "points", "manual", "optional", "all_or_nothing"}
     if unknown or not {"name", "points"} <= set(found):
         raise ValueError(
-            f"{path.name}, cell {number}: a question has `name`, `points` and perhaps `manual` or `all_or_nothing`, got {found}"
+            f"{path.name}, cell {number}: a question has `name`, `points` and perhaps `manual`, `optional` or `all_or_nothing`, got {found}"
         )
     return {"manual": False, "all_or_nothing": False, **found, "name": str(found["name"])}
 

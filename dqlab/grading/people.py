@@ -5,6 +5,8 @@ import unicodedata
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
+from .roster import normalize_id
+
 
 class Student(NamedTuple):
     """A line of the roster: the id, and more ways to identify a student's file, which may be empty."""
@@ -145,6 +147,8 @@ class Roster(tuple[Student, ...]):
         for student in made:
             for login in (student.id, *student.aliases):
                 made.logins.setdefault(folded(login), set()).add(student.id)
+                if normalize_id(login) != login:
+                    made.derived.setdefault(normalize_id(login), set()).add(student.id)
             for login in filter(None, (student.account, *(one.partition("@")[0] for one in student.aliases))):
                 made.derived.setdefault(folded(login), set()).add(student.id)
             if student.file:
@@ -171,6 +175,8 @@ class Roster(tuple[Student, ...]):
         """
         login = folded(login)
         found = self.logins.get(login) or self.derived.get(login)
+        if not found and normalize_id(login) != login:
+            return self.find_owners(normalize_id(login))
         if not found and login.isdigit():  # a spreadsheet drops leading zeros
             found = self.logins.get(login.lstrip("0"))
         if not found and self.platform:  # an address, where the platform lists only the login

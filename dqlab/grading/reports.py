@@ -42,7 +42,7 @@ def table(autograder, grades, names=None):
     autograder : dqlab.grading.autograder.Autograder
     grades : list of Grade
     names : dict, optional
-        By student. They go into a last column, so that the other columns keep their positions.
+        By student. They go into a column behind the others, so that the other columns keep their positions.
 
     Returns
     -------
@@ -52,12 +52,14 @@ def table(autograder, grades, names=None):
     writer = csv.writer(lines, lineterminator="\n")
     questions = [question.name for question in autograder.questions]
     header = ["student", "total", "of", "by_tests", "by_hand", "to_be_marked", *questions, "reason", "flags", "source"]
-    writer.writerow(header if names is None else [*header, "name"])
+    is_capped = autograder.full_marks < autograder.points
+    writer.writerow(header + ["name"] * (names is not None) + ["capped_total"] * is_capped)
     for grade in grades:
         points = ["" if mark.points is None else f"{mark.points:g}" for mark in grade.marks]
         words = [plain(text) for text in (grade.reason, "; ".join(grade.flags), grade.source)]
         words += [] if names is None else [plain(names.get(grade.student, ""))]
-        numbers = [f"{n:g}" for n in (grade.total, autograder.points, grade.auto, grade.by_hand)]
+        words += [f"{autograder.cap(grade.total):g}"] * is_capped
+        numbers = [f"{n:g}" for n in (grade.total, autograder.full_marks, grade.auto, grade.by_hand)]
         writer.writerow([plain(grade.student), *numbers, " ".join(grade.pending), *points, *words])
     return lines.getvalue()
 
@@ -90,6 +92,7 @@ def write(folder, autograder, grades, answers, complaints=(), notebooks=None, na
         "title": autograder.title,
         "term": autograder.term,
         "points": autograder.points,
+        "full_marks": autograder.full_marks,
         "students": [_as_dict(grade, answers.get(grade.partner_of or grade.student, {})) for grade in grades],
     }
     write_atomically(folder / "grades.json", (json.dumps(content, indent=1) + "\n").encode())

@@ -17,12 +17,12 @@ import pytest
 import dqlab as dq
 from dqlab.coursework import checks
 from dqlab.grading import assignments, lint, masters
+from dqlab.grading.state import terms
 from tests.conftest import ROOT
 from tests.support.tiny import tiny
 
 MASTERS = sorted((ROOT / "book" / "coursework" / "masters").glob("*.ipynb"))
 every_master = pytest.mark.parametrize("path", MASTERS, ids=lambda path: path.stem)
-TERM = re.compile(r'term="([^"]*)"')
 
 
 @pytest.fixture(scope="module")
@@ -143,10 +143,10 @@ def test_master_is_sound_and_has_100_points(path):
 
 @every_master
 def test_what_is_committed_is_what_the_master_gives(path):
-    """Run `make assignments` after a change of a master. The committed term may be a later one than the master's."""
+    """Run `make assignments` after a change of a master."""
     committed = ROOT / "book" / "coursework" / path.name
-    term = TERM.search(json.dumps(nbformat.read(committed, as_version=4)).replace('\\"', '"'))[1]
-    made = assignments.products(masters.read(path), term)
+    master = masters.read(path)
+    made = assignments.products(master, terms.find(ROOT, master))
     assert committed.read_bytes() == made[f"book/coursework/{path.name}"], f"{path.stem} is stale: make assignments"
     folder = ROOT / "dqlab" / "coursework" / "visible_tests" / path.stem
     wanted = {name.rpartition("/")[2]: text for name, text in made.items() if name.startswith("dqlab/")}

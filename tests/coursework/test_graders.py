@@ -134,8 +134,7 @@ def test_visible_tests_see_plain_mistakes(name, monkeypatch):
 
 def left_out(assignment):
     """Code cells in which optional questions are as they were handed out and all others as in the reference; and those questions."""
-    said = {q.name: next(c.source.partition("\n")[0] for c in q.block("text")) for q in assignment.master.questions}
-    optional = {name for name in assignment.tests if "optional" in said[name]}
+    optional = {q.name for q in assignment.master.questions if q.name in assignment.tests and q.optional == q.points}
     stubs = {}
     for cell in nbformat.reads(assignment.student, as_version=4).cells:
         if cell.cell_type == "code" and "-answer" in cell.id:

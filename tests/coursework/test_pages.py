@@ -79,6 +79,20 @@ def test_the_table_of_assignments_has_the_masters_numbers(path):
 
 
 @every_notebook
+def test_the_guide_and_the_opening_have_the_masters_required_points(path):
+    master = masters.read(COURSEWORK / "masters" / path.name)
+    required = master.points - sum(question.optional for question in master.questions)
+    assert coursework.describe_required(path.stem).endswith(f"| {required:g} |")
+    if required < master.points:
+        assert re.search(rf"\b{required:g} (of them )?are for [\w ]+ not optional", cells(path, "markdown")[0].source)
+    if path.stem == "warm-up":
+        guide = (ROOT / "book" / "instructors.md").read_text(encoding="utf8")
+        assert f"{required:g} of the warm-up's {master.points:g}" in guide
+    for question in master.questions:
+        assert ("\noptional: " in question.cells[0].source) == bool(question.optional), question.name
+
+
+@every_notebook
 def test_links_lead_somewhere(path):
     for target in re.findall(r"\]\((?!https?:|#)([^)#\s]+\.(?:md|ipynb))", prose(path)):
         assert (path.parent / target).is_file(), target

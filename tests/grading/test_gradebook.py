@@ -251,6 +251,9 @@ def test_marks_under_a_bare_number_are_replaced_only_on_request(run, tmp_path):
         (CANVAS.replace("Quiz", "Assignment 9"), {}, "give one of them"),
         (CANVAS.replace("18.00", '"1,000"'), {}, "the maximum of 'Assignment 9' is '1,000'"),
         (CANVAS, {"column": "Current Score"}, "takes no points"),
+        (CANVAS, {"column": "Final Points"}, "Canvas imports no column with 'Final Points'"),
+        (CANVAS, {"full_marks": 10}, "at most the 9 points"),
+        (CANVAS, {"full_marks": float("nan")}, "more than 0"),
         (CANVAS, {"column": "section"}, "a column for marks"),
         (CANVAS, {"out_of": 20}, "has 18 points"),
         (BLACKBOARD.replace("18 Score] |6", "18 Letter] |6"), {}, "takes no points"),
@@ -260,7 +263,7 @@ def test_marks_under_a_bare_number_are_replaced_only_on_request(run, tmp_path):
         ("student_id\nada\n", {"column": "Quiz"}, "need a platform's gradebook"),
         (Path("absent.csv"), {}, "there is no file"),
     ],
-    ids=range(13),
+    ids=range(16),
 )
 def test_what_is_unclear_is_refused_before_grading(run, tmp_path, table, options, words):
     with pytest.raises(ValueError, match=words):
@@ -280,12 +283,66 @@ def test_ids_that_lost_their_zeros_are_matched_and_named(run):
     assert "1 of 3 marks" in summary and "lost leading zeros" in summary
 
 
-def test_names_stay_text(run, tmp_path):
-    run(WORKSHEET.replace("Emmy Noether", "=cmd|x!A1").replace("Submitted", "-2+3"), dict.fromkeys(ON_MOODLE, ""))
-    run(tmp_path / "gradebook.csv", dict.fromkeys(ON_MOODLE, ""))
-    for name, index in (("gradebook.csv", 1), ("gradebook-new.csv", 1), ("grades.csv", -1)):
-        assert "'=cmd|x!A1" in read_column(tmp_path / name, index)
-    assert read_column(tmp_path / "gradebook.csv", 4)[1] == "'-2+3"
+def test_a_formula_is_text_in_the_grades_and_is_announced_in_the_import(run, tmp_path):
+    summary = run(WORKSHEET.replace("Emmy Noether", "=1+1"), dict.fromkeys(ON_MOODLE, ""))
+    assert "'=1+1" in read_column(tmp_path / "grades.csv", -1)
+    assert "=1+1" in read_column(tmp_path / "gradebook.csv", 1)
+    assert "without opening it): ada (Feedback comments), 0073 (Full name)" in summary
+
+
+@pytest.mark.parametrize(
+    "comment",
+    ["- add units (see Q2)", "+1 for the plot!", " indented ", "a\r\nb\n\nc", "no\xa0break", "e\u0301", "A" * 200_000],
+    ids=["minus", "plus", "spaces", "line ends", "no-break space", "accent", "picture"],
+)
+def test_a_comment_is_imported_character_for_character(run, tmp_path, comment):
+    rows = parse(WORKSHEET)
+    rows[1][-1] = comment
+    limit = csv.field_size_limit()
+    run(saved.written(rows, end="\r\n"), dict.fromkeys(ON_MOODLE, ""))
+    rows[1][5], rows[2][5] = "14", "8"
+    assert (tmp_path / "gradebook.csv").read_bytes() == saved.written(rows, end="\r\n").encode("utf-8-sig")
+    assert csv.field_size_limit() == limit
+
+
+LOCKED = WORKSHEET.replace("Status", "Grade can be changed").replace("Submitted", "No", 1).replace("Submitted", "Yes")
+UNDATED = WORKSHEET.replace("Last modified (grade)", "Other").replace("Submitted,,", "Submitted,3,", 1)
+
+
+@pytest.mark.parametrize(
+    "table, names, index, cell, words",
+    [
+        (CANVAS.replace("8.50,", "8.50,N/A"), ON_CANVAS, 6, "N/A", "anonymous and not posted): ada"),
+        (LOCKED, ON_MOODLE, 5, "", "overridden in its gradebook): ada"),
+        (UNDATED, ON_MOODLE, 5, "3", "worksheet as downloaded): ada"),
+    ],
+    ids=["not assigned", "locked", "undated"],
+)
+def test_a_mark_that_the_platform_would_skip_is_not_reported_as_entered(
+    run, tmp_path, table, names, index, cell, words
+):
+    summary = run(table, dict.fromkeys(names, ""))
+    assert "1 of 3 marks" in summary and words in summary and "Replaced" not in summary
+    first = 3 if names is ON_CANVAS else 1
+    assert read_column(tmp_path / "gradebook.csv", index)[first : first + 2] == [cell, "8"]
+
+
+@pytest.mark.parametrize("maximum", ["1,800.00", "1.800,00", "1 800,00", "1\u202f800,00"])
+def test_a_maximum_with_thousands_is_read(run, tmp_path, maximum):
+    run(CANVAS.replace("18.00", f'"{maximum}"'), BOTH)
+    assert read_column(tmp_path / "gradebook.csv", 6)[3:5] == ["1400", "800"]
+
+
+@pytest.mark.parametrize("spelled", ["20260071.0", '"20,260,071"', "2.0260071E+07"])
+def test_a_reformatted_id_is_matched_and_imported_as_the_platform_has_it(run, tmp_path, spelled):
+    summary = run(MOODLE.replace("0071", spelled), {"w.ipynb": "20260071"}, [("20260071.0", 4)])
+    assert "1 of 3 marks" in summary and "as the platform has them: 20260071" in summary
+    assert parse((tmp_path / "gradebook.csv").read_text("utf-8-sig"))[1][2:6] == [
+        "20260071",
+        "ada@example.org",
+        "8.50",
+        "7",
+    ]
 
 
 @pytest.mark.parametrize("platform, names", [("moodle", ON_MOODLE), ("brightspace", ON_BRIGHTSPACE)])
@@ -323,7 +380,7 @@ def test_make_grade_goes_from_the_class_list_to_the_gradebook(tmp_path):
     (tmp_path / "class list.csv").write_text(CANVAS, "utf-8-sig")
     (tmp_path / "out").mkdir()
     (tmp_path / "out" / "manual.csv").write_text("student,question,points,comment\nada@example.org,q2,2,Half\n")
-    options = ["SUBMISSIONS=in", "OUT=out", "ASSIGNMENT=tiny", "ROSTER=class list.csv"]
+    options = ["SUBMISSIONS=in", "OUT=out", "ASSIGNMENT=tiny", "ROSTER=class list.csv", "FULL_MARKS=6"]
     done = subprocess.run(
         ["make", "-f", ROOT / "Makefile", "grade", "GRADE=", f"BIN={Path(sys.executable).parent}", *options],
         cwd=tmp_path,
@@ -332,8 +389,8 @@ def test_make_grade_goes_from_the_class_list_to_the_gradebook(tmp_path):
         text=True,
     )
     assert done.returncode == 0, done.stderr
-    assert read_column(tmp_path / "out" / "gradebook.csv", 6) == ["Assignment 9 (8)", "", "18.00", "12.86", "", "", ""]
-    assert "scaled from 7 to 18" in done.stdout and "feedback-canvas.zip: feedback on 1" in done.stdout
+    assert read_column(tmp_path / "out" / "gradebook.csv", 6) == ["Assignment 9 (8)", "", "18.00", "15", "", "", ""]
+    assert "scaled from 6 to 18" in done.stdout and "feedback-canvas.zip: feedback on 1" in done.stdout
 
 
 def test_blackboards_status_is_not_reported_as_a_replaced_mark(run):

@@ -80,6 +80,12 @@ BROKEN = {
         {"The product of $x$ with itself, by the axiom of the platypus.": " "},
         "question q2: no model solution",
     ),
+    "optional in the field only": ({"points: 3\n": "points: 3\noptional: true\n"}, "write (3 points, optional)"),
+    "optional in the heading only": (
+        {"points: 3\n": "points: 3\noptional: false\n", "(3 points)": "(3 points, optional)"},
+        "question q1: its heading and its field `optional` disagree",
+    ),
+    "too many optional points": ({"points: 3\n": "points: 3\noptional: 4\n"}, "question q1: optional is 4"),
     "no term": ({'term="2026"': "term=year"}, "no cell names the term"),
     "no title": ({"# Assignment 9. Tiny": "Assignment 9. Tiny"}, "no cell begins with a title"),
     "another name": ({"name: tiny": "name: large"}, "cell 1: name is large, but the file is tiny.ipynb"),

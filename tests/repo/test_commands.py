@@ -294,7 +294,7 @@ def test_making_the_assignments(command, checkout):
     for name in ASSIGNMENTS:
         assert (checkout / f"_build/coursework/{name}/handout.html").is_file()
         assert (f"book/coursework/{name}.ipynb" in changed) == ("2027" in command)
-    shutil.rmtree(checkout / "_build" / "coursework")  # or later tests would grade that term
+    assert ("M book/coursework/masters/term.toml" in changed) == ("2027" in command)
 
 
 @needs_masters

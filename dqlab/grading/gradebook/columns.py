@@ -11,6 +11,8 @@ from .sheets import Sheet
 
 _CANVAS = re.compile(r"(?P<title>.*?) ?\(\d+\)")
 _CANVAS_TOTAL = re.compile(r"(current|final|override) (score|points|grade)", re.IGNORECASE)
+# Canvas's importer skips every column whose header contains one of these, also an assignment's.
+_CANVAS_SKIPPED = re.compile(r"(Current|Final) (Score|Points|Grade)|Override (Score|Grade)")
 _BRIGHTSPACE = re.compile(
     r"(?P<title>.*?) (?P<kind>points grade|weighted grade|text grade|(?:grade|scheme) symbol)\s*(?P<about><.*>)?",
     re.IGNORECASE,
@@ -95,6 +97,17 @@ def choose(sheet: Sheet, name: str, title: str, wanted: str | None = None) -> Co
     >>> choose(sheet, "tiny", "Assignment 1. Tiny").position, choose(sheet, "tiny", "Assignment 2. Tiny").position
     (2, None)
     """
+    column = _choose(sheet, name, title, wanted)
+    skipped = _CANVAS_SKIPPED.search(_name(sheet, column))
+    if skipped and sheet.layout is layouts.CANVAS:
+        raise ValueError(
+            f"column: Canvas imports no column with {skipped[0]!r} in its title, got {column.title!r}. Rename the "
+            "assignment in Canvas, or give another column as COLUMN= (--column)"
+        )
+    return column
+
+
+def _choose(sheet: Sheet, name: str, title: str, wanted: str | None) -> Column:
     if sheet.layout is layouts.WORKSHEET:  # it is about one assignment
         if wanted and normal(wanted) != "grade":
             raise ValueError(f"column: a Moodle worksheet takes marks only in Grade, got {wanted!r}; leave it out")

@@ -4,14 +4,15 @@ import csv
 import io
 import re
 
+from ...tables import records
 from ...tables.named import normal
 from . import columns, layouts
 from .columns import Column
 from .sheets import POINTS_POSSIBLE, Sheet
 
 _NUMBER = re.compile(r"[-+]?[\d.,]*\s?%?")  # also "-", which is Moodle's empty cell
-_INERT = re.compile(r"[-+][^(|!=]*")  # calls no function and no program
 _DECIMAL_COMMA = re.compile(r"-?\d+,(\d\d?|\d{4,})")
+_SPACED = re.compile(r"-?\d{1,3}( \d{3})+([.,]\d+)?")  # an importer would stop at the space
 
 
 def format_points(points: float) -> str:
@@ -24,7 +25,7 @@ def format_points(points: float) -> str:
 
 
 def fill(sheet: Sheet, column: Column, maximum: float, marks: dict[int, str]) -> bytes:
-    """The table as comma-separated UTF-8, with marks in one column and all other marks unchanged.
+    """The table as comma-separated UTF-8, with marks in one column and all other values unchanged.
 
     Parameters
     ----------
@@ -66,8 +67,9 @@ def _restore_decimal_points(sheet: Sheet) -> None:
     positions = [one.position for one in columns.list_columns(sheet) if one.takes_points]
     for position in (*positions, sheet.find("Maximum Grade"), sheet.find("Max Points")):
         for row in sheet.rows:
-            if position is not None and _DECIMAL_COMMA.fullmatch(row[position]):
-                row[position] = row[position].replace(",", ".")
+            cell = "" if position is None else row[position]
+            if position is not None and (_DECIMAL_COMMA.fullmatch(cell) or _SPACED.fullmatch(cell)):
+                row[position] = cell.replace(" ", "").replace(",", ".")
 
 
 def _append_column(sheet: Sheet, name: str, cell: str) -> int:
@@ -96,19 +98,26 @@ def _order_columns(sheet: Sheet) -> list[int]:
 
 def _encode(sheet: Sheet) -> bytes:
     order, is_blackboard = _order_columns(sheet), sheet.layout is layouts.BLACKBOARD
-    # An apostrophe would break the match of an id, and would be imported as part of a comment.
-    keys = (*sheet.layout.ids, sheet.layout.account)
-    imported = [name in keys or bool(re.search("feedback|notes", name, re.IGNORECASE)) for name in sheet.header]
     text = io.StringIO()
     writer = csv.writer(text, quoting=csv.QUOTE_ALL if is_blackboard else csv.QUOTE_MINIMAL)
-    for row in (sheet.header, *sheet.rows):
-        writer.writerow(_escape(row[index], imported[index]) for index in order)
+    for number, row in enumerate((sheet.header, *sheet.rows), start=-1):
+        writer.writerow(_spell(row[index], sheet.verbatim.get((number, index), "")) for index in order)
     # Canvas compares the first cell of the header literally, so it gets no byte-order mark.
     return text.getvalue().encode("utf-8-sig" if is_blackboard or sheet.layout.platform == "moodle" else "utf-8")
 
 
-def _escape(cell: str, is_imported: bool) -> str:
-    """Keep a spreadsheet from running a cell as a formula."""
-    if _NUMBER.fullmatch(cell) or is_imported and _INERT.fullmatch(cell):
-        return cell
-    return f"'{cell}" if cell.startswith(tuple("=+-@|%")) else cell
+def _spell(cell: str, exported: str) -> str:
+    """An unchanged text exactly as it was exported: a platform stores a comment that differs in any character."""
+    is_unchanged = records.clean(exported) == cell
+    return exported if is_unchanged and not _NUMBER.fullmatch(cell) else cell
+
+
+def find_formulas(sheet: Sheet) -> list[str]:
+    """The students and columns of the cells that a spreadsheet would take for formulas."""
+    found = []
+    for row, student in sheet.students.items():
+        for index in _order_columns(sheet):
+            cell = sheet.rows[row][index]
+            if cell.startswith(tuple("=+-@")) and not _NUMBER.fullmatch(cell):
+                found.append(f"{student.id} ({sheet.header[index]})")
+    return found

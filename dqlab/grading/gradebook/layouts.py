@@ -49,7 +49,7 @@ WORKSHEET = Layout(
     (("Identifier", "Grade"),),
     ("ID number", "Username", "Email address"),
     "Identifier",
-    ("Full name", "Status", "Maximum Grade", "Last modified (grade)", "Feedback comments"),
+    ("Full name", "Status", "Maximum Grade", "Grade can be changed", "Last modified (grade)", "Feedback comments"),
     "In the Moodle assignment: Upload grading worksheet.",
 )
 BRIGHTSPACE = Layout(

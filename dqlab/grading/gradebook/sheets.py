@@ -1,10 +1,13 @@
 """Read a platform's gradebook or class list: all its cells, and the students among its rows."""
 
+import io
 import re
 import sys
 from collections import Counter
+from collections.abc import Mapping, Sequence
 from itertools import islice
 from pathlib import Path
+from types import MappingProxyType
 from typing import NamedTuple
 
 from ... import tables
@@ -27,6 +30,10 @@ class Sheet(NamedTuple):
     header: list[str]
     rows: list[list[str]]
     students: dict[int, Student]
+    verbatim: Mapping[tuple[int, int], str] = MappingProxyType({})
+    """Texts with the spaces, line ends and accents of the export, by row and column; the header is row -1."""
+    restored: Sequence[str] = ()
+    """The ids from which a spreadsheet's formatting was removed."""
 
     def find(self, column: str) -> int | None:
         """The index of a column, whatever its letter case."""
@@ -63,7 +70,7 @@ def read(path: Path | str) -> Sheet | None:
         raise ValueError(f"roster: there is no file {path}")
     data = files.content(path, LARGEST)
     codec, mark = encodings.encoding(data, path.name)
-    text = records.lines(data[mark:].decode(codec))
+    text = io.StringIO(data[mark:].decode(codec), newline="").readlines()  # line ends within cells are kept
     found = _find_header(text)
     if found is None:
         return None
@@ -71,19 +78,35 @@ def read(path: Path | str) -> Sheet | None:
     known = [name for name in layout.columns if normal(name) in map(normal, header.cells)]
     if guesses := tables.read(path, known).said:  # which also refuses two columns of one name
         print(guesses, file=sys.stderr)
-    body = [one for one in records.records(text, separator) if one.line > header.line and _has_data(one, header)]
+    body = [
+        one
+        for one in records.records(text, separator, verbatim=True)
+        if one.line > header.line and _has_data(one, header)
+    ]
     width = max(index for one in (header, *body) for index, cell in enumerate(one.cells) if cell) + 1
     spelling = {normal(name): name for name in layout.columns}
     names = [spelling.get(normal(cell), cell) for cell in header.cells[:width]]
     sheet = Sheet(path, layout, names, [], {})
+    verbatim = {(-1, index): text.strip() for index, text in enumerate(header.verbatim[:width])}
+    ids = [
+        index
+        for name in ("student_id", *layout.ids, layout.account)
+        if name and (index := sheet.find(name)) is not None
+    ]
+    restored = []
     for record in body:
-        _add_row(sheet, record)
-    return sheet._replace(students=_choose_ids(sheet))
+        row = len(sheet.rows)
+        cells = [roster.restore_id(cell) if index in ids else cell for index, cell in enumerate(record.cells)]
+        restored += [new for old, new in zip(record.cells, cells, strict=True) if new != old]
+        _add_row(sheet, record._replace(cells=cells))
+        if row in sheet.students:
+            verbatim |= {(row, index): text for index, text in enumerate(record.verbatim) if index not in ids}
+    return sheet._replace(students=_choose_ids(sheet), verbatim=verbatim, restored=restored)
 
 
 def _find_header(text: list[str]) -> tuple[layouts.Layout, records.Record, str] | None:
     for separator in records.SEPARATORS:
-        for record in islice(records.records(text[:HIGHEST], separator), HIGHEST):
+        for record in islice(records.records(text[:HIGHEST], separator, verbatim=True), HIGHEST):
             if len(record.cells) > 1 and (layout := layouts.recognize(record.cells)):
                 return layout, record, separator
     return None
@@ -104,7 +127,7 @@ def _add_row(sheet: Sheet, record: records.Record) -> None:
         raise ValueError(f"roster: {where}: {why}")
     row = (record.cells + [""] * width)[:width]
     if sheet.layout is layouts.CANVAS and (index := sheet.find("ID")) is not None:
-        row[index] = re.sub(r"[.,]0+$", "", row[index])  # formatted as a decimal number
+        row[index] = re.sub(r"[.,]0+$", "", roster.normalize_id(row[index]))  # always an integer
     cells = {normal(name): _unescape(cell) for name, cell in zip(sheet.header, row, strict=True)}
     if sheet.layout is layouts.CANVAS and not cells["id"]:
         row = [POINTS_POSSIBLE if normal(cell) == normal(POINTS_POSSIBLE) else cell for cell in row]
@@ -128,15 +151,10 @@ def _unescape(cell: str) -> str:
     return re.sub(r"^'(?=[-=+@|%])", "", cell)
 
 
-def _join_name(cells: dict[str, str]) -> str:
-    parts = " ".join(filter(None, (cells.get("firstname"), cells.get("lastname") or cells.get("surname"))))
-    return cells.get("student") or cells.get("fullname") or cells.get("name") or parts
-
-
 def _is_staff(layout: layouts.Layout, cells: dict[str, str]) -> bool:
     """Whether a row is a teacher, or the account with which a teacher sees the course as a student."""
     if layout is layouts.CANVAS:
-        return normal(_join_name(cells)) in ("studenttest", "teststudent") and not cells.get("sisuserid")
+        return normal(roster.join_name(cells)) in ("studenttest", "teststudent") and not cells.get("sisuserid")
     return normal(cells.get("role", "")) in _STAFF or cells.get("username", "").casefold().endswith("_previewuser")
 
 
@@ -149,7 +167,7 @@ def _parse_student(layout: layouts.Layout, cells: dict[str, str]) -> Student:
     if layout is layouts.WORKSHEET and (number := re.search(r"\d+$", account)):
         account = number[0]  # of "Participant 7701"
     aliases = tuple(dict.fromkeys(one for one in ids if one not in ("", "-")))
-    return Student("", cells.get("file", ""), _join_name(cells), aliases, layout.platform, account)
+    return Student("", cells.get("file", ""), roster.join_name(cells), aliases, layout.platform, account)
 
 
 def _choose_ids(sheet: Sheet) -> dict[int, Student]:

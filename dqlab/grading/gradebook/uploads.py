@@ -13,13 +13,15 @@ from .. import people, submissions
 from ..autograder import Autograder
 from ..marks import Grade
 from ..people import Roster, Student
+from ..roster import restore_id
+from ..state import history, scale
 from ..submissions import Submission
 from . import columns, filling, layouts, packing, sheets
 from .accounts import Match
 from .sheets import Sheet
 
 GRADEBOOK, SPARE, RECORD = "gradebook.csv", "gradebook-new.csv", "uploads.json"
-_REPORTS = ("grades.csv", "grades.json", "manual.csv", "index.html", RECORD)
+_REPORTS = ("grades.csv", "grades.json", "manual.csv", "index.html", RECORD, history.FILE, scale.FILE)
 
 
 class Target(NamedTuple):
@@ -57,7 +59,8 @@ def _keep_marked_ids(students: Sequence[Student], out: Path) -> list[Student]:
         return list(students)
     used = defaultdict(set)
     stripped = {one.id.lstrip("0") for one in students if one.id.startswith("0")}  # as a spreadsheet saves them
-    for name in {row.cells[0].casefold() for row in tables.read(path, ["student"]).rows} - stripped:
+    names = {row.cells[0].casefold() for row in tables.read(path, ["student"]).rows}
+    for name in {name if roster.has(name) else restore_id(name) for name in names} - stripped:
         if len(owners := roster.find_owners(name)) == 1:
             used[owners.pop()].add(name)
     return [
@@ -110,7 +113,7 @@ def write(
     notes = []
     if target:
         sheet, column = target.sheet, target.column
-        notes = _write_gradebook(out, grader.points, by_student, grades, target)
+        notes = _write_gradebook(out, grader, by_student, grades, target)
         header = column.title if column.position is None else sheet.header[column.position]
         record = {"assignment": grader.name, "platform": sheet.layout.platform, "column": header, "title": column.title}
         record |= {"is_custom": column.position is None and header != grader.title, "out_of": target.maximum}
@@ -135,6 +138,20 @@ def _is_doubtful(grade: Grade, found: dict[str, Submission], roster: Roster) -> 
     return one is not None and one.match is Match.DOUBTFUL
 
 
+def _explain_refusal(sheet: Sheet, row: int, cell: str) -> str:
+    """Why the platform's importer would skip a mark in this cell, as far as the export shows it, or ""."""
+    if sheet.layout is layouts.CANVAS and cell.casefold() == "n/a":
+        return "Canvas takes no mark (N/A: the work is not assigned to the student, or is anonymous and not posted)"
+    if sheet.layout is not layouts.WORKSHEET:
+        return ""
+    changeable = sheet.find("Grade can be changed")
+    if changeable is not None and sheet.rows[row][changeable].casefold() == "no":
+        return "Moodle takes no mark (the grade is locked or overridden in its gradebook)"
+    if cell not in ("", "-") and sheet.find("Last modified (grade)") is None:
+        return "Moodle replaces no mark without the column 'Last modified (grade)' (use the worksheet as downloaded)"
+    return ""
+
+
 def _explain_omission(grade: Grade, cell: str, is_doubtful: bool) -> str:
     """Why a student's cell stays as it is, or "" if their total is final."""
     if cell.casefold() in ("ex", "excused", "exempt"):
@@ -153,24 +170,30 @@ def _explain_omission(grade: Grade, cell: str, is_doubtful: bool) -> str:
 
 
 def _write_gradebook(
-    out: Path, possible: float, found: dict[str, Submission], grades: Sequence[Grade], target: Target
+    out: Path, grader: Autograder, found: dict[str, Submission], grades: Sequence[Grade], target: Target
 ) -> list[str]:
+    possible = grader.full_marks
     sheet, column, maximum = target.sheet, target.column, target.maximum or possible
     roster, by_student = Roster.of(sheet.students.values()), {grade.student: grade for grade in grades}
     marks: dict[int, str] = {}
     remarks = defaultdict(list)
     for row, student in sheet.students.items():
         grade, cell = by_student[student.id], "" if column.position is None else sheet.rows[row][column.position]
-        if why := _explain_omission(grade, cell, _is_doubtful(grade, found, roster)):
+        if why := _explain_refusal(sheet, row, cell) or _explain_omission(
+            grade, cell, _is_doubtful(grade, found, roster)
+        ):
             remarks[f"Left unchanged, {why}"].append(student.id)
             continue
-        marks[row] = filling.format_points(grade.total * maximum / (possible or 1))
+        marks[row] = filling.format_points(grader.cap(grade.total) * maximum / (possible or 1))
         is_unmarked = cell.casefold() in ("", "-", "needs grading", "needs marking")  # the last two are Blackboard's
         if not is_unmarked and cells.number(cell.replace(",", ".")) != float(marks[row]):
             remarks["Replaced marks"].append(f"{student.id} ({cell} by {marks[row]})")
     remarks["Left out, not on the roster"] = [grade.student for grade in grades if not roster.has(grade.student)]
     lost = "Ids that lost leading zeros in a spreadsheet, which the import may refuse (use the export as downloaded)"
     remarks[lost] = [one.student for one in found.values() if _has_lost_zeros(one, roster)]
+    remarks["Ids that a spreadsheet had reformatted, written as the platform has them"] = list(sheet.restored)
+    formulas = "Cells that a spreadsheet would run as formulas, left as exported (import the file without opening it)"
+    remarks[formulas] = filling.find_formulas(sheet)
     name = SPARE if _is_same(sheet.path, out / GRADEBOOK) else GRADEBOOK
     write_atomically(out / name, filling.fill(sheet, column, maximum, marks))
     notes = [f"{name}: {len(marks)} of {len(roster)} marks {_describe(target, possible)} {sheet.layout.destination}"]
@@ -179,6 +202,8 @@ def _write_gradebook(
     others = [one for one in columns.list_columns(sheet) if one.takes_points and one.position != column.position]
     if others and sheet.layout in (layouts.CANVAS, layouts.BRIGHTSPACE, layouts.BLACKBOARD):
         notes.append(f"{name}: its other columns are as exported. If they have changed since, export and grade again.")
+    if sheet.layout is layouts.WORKSHEET:
+        notes.append(f"{name}: Moodle skips marks that changed there after the download. If any did, download again.")
     return notes + [f"{name}: {what}: {_list(students)}" for what, students in remarks.items() if students]
 
 
