@@ -15,12 +15,13 @@ from .race import FAILED, STOPPED, Refused, in_options
 EXAMPLES = """\b
 Examples:
   dqlab distortion gradient.npy
-  dqlab distortion model.npz --concatenate --figure error.png
+  dqlab distortion model.safetensors --concatenate --figure error.png
   dqlab distortion gaussian convnet -q eden -q "topk k=1000" --bits 1,2,4
   dqlab distortion gradient.npy -q 'blockwise quantizer={kind="ScaledSign",dim=32}'
 
-VECTORS are .npy or .npz files, or the names gaussian, heavy-tailed, log-normal, sparse, convnet and perceptron.
-Arrays that are empty or all zeros are skipped and listed.
+VECTORS are .npy, .npz, .safetensors, .pt or text files, or the names gaussian, heavy-tailed, log-normal, sparse,
+convnet and perceptron. No code from a file is executed. Counters, text, and arrays that are empty or all zeros are
+skipped and listed.
 `dqlab list quantizers` has the quantizers and their options.
 
 Exit codes: 0, all were measured; 1, some quantizers failed; 2, nothing was measured or written; 130, stopped."""
@@ -42,7 +43,7 @@ def check_output(context: click.Context, parameter: click.Parameter, path: Path 
         raise click.BadParameter(f"there is no folder {path.parent}")
     if path is not None and parameter.name == "figure" and path.suffix.lower() not in FIGURES:
         raise click.BadParameter(f"expected a name that ends in {', '.join(FIGURES)}, got {path.name!r}")
-    if path is not None and path.suffix.lower() in (".npy", ".npz"):
+    if path is not None and path.suffix.lower() in (".npy", ".npz", ".safetensors", ".pt", ".pth"):
         raise click.BadParameter(f"expected the name of a table, got {path.name!r}, which may be an input")
     return path
 
@@ -63,7 +64,7 @@ def check_output(context: click.Context, parameter: click.Parameter, path: Path 
 @click.option("--clients", type=Count(), default=10, show_default=True, help="Clients whose mean is taken.")
 @click.option("--trials", type=Count(), default=5, show_default=True, help="Trials, for the intervals.")
 @click.option("--dim", type=Count(), help="Length of synthetic vectors.  [default: 65536]")
-@click.option("--concatenate", is_flag=True, help="Join all arrays into one vector.")
+@click.option("--concatenate", is_flag=True, help="Join all arrays of floats into one vector.")
 @click.option("--seed", type=click.IntRange(min=0), default=0, show_default=True)
 @click.option("--csv", type=OUTPUT, callback=check_output, help="Write the table with all intervals to this file.")
 @click.option("--figure", type=OUTPUT, callback=check_output, help="Draw error against bits: .svg, .pdf or .png.")
@@ -77,6 +78,8 @@ def distortion(
     for word in vectors:
         if "=" in word and not Path(word).exists():
             raise Refused(f'{word!r} is not a file; quote a quantizer with its options, as in -q "topk k=100"')
+        if csv is not None and csv.exists() and Path(word).exists() and csv.samefile(word):
+            raise Refused(f"--csv: {csv} is an input; choose another name")
     try:
         with warnings.catch_warnings():
             warnings.filterwarnings("ignore", "quantizers: .* failed|vectors: .* skipped")  # they are listed below

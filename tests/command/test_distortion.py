@@ -120,3 +120,21 @@ def test_the_form_of_an_inner_quantizer_is_shown_and_works():
     assert form in invoke("g.npy", "-q", "blockwise quantizer=ScaledSign dim=32", code=2)
     assert form in invoke("--help")
     invoke("g.npy", "-q", f"blockwise {form}")
+
+
+def test_a_counter_does_not_change_the_error_of_a_model():
+    weight = 0.01 * np.load("g.npy")
+    np.savez("weights.npz", weight=weight)
+    np.savez("state.npz", weight=weight, num_batches_tracked=5000, name="lenet")
+    errors = []
+    for name in ("weights.npz", "state.npz"):
+        output = invoke(name, "--concatenate", "-q", "ScaledSign", "--csv", "t.csv")
+        errors.append(pd.read_csv("t.csv").vnmse.item())
+    assert errors[0] == errors[1]
+    assert "Skipped: state/num_batches_tracked is a single integer" in output and "state/name is text" in output
+
+
+def test_a_text_file_is_read_and_not_overwritten():
+    Path("g.csv").write_text("0.5\n-1.5\n2\n")
+    assert "g, 3 coordinates" in invoke("g.csv", "-q", "ScaledSign")
+    assert "is an input" in invoke("g.csv", "--csv", "./g.csv", code=2)

@@ -90,12 +90,12 @@ def test_bad_arrays_are_refused_by_name(array, error, words):
 def test_bad_files_are_refused_by_name(tmp_path):
     np.save(tmp_path / "pickled.npy", {"a": A})
     np.savetxt(tmp_path / "text.npy", A)
-    with zipfile.ZipFile(tmp_path / "torch.pt", "w") as archive:
-        archive.writestr("model/data.pkl", b"data")
+    with zipfile.ZipFile(tmp_path / "other.zip", "w") as archive:
+        archive.writestr("model/data.bin", b"data")
     for name, words in {
         "pickled.npy": "never loaded",
         "text.npy": "not an .npy or .npz file",
-        "torch.pt": "not of NumPy arrays",
+        "other.zip": "not of NumPy arrays",
         "absent.npy": "neither a file nor a name",
     }.items():
         with pytest.raises(ValueError, match=f"{name}.*{words}"):
@@ -122,3 +122,26 @@ def test_zero_and_empty_vectors_are_refused_only_if_no_other_is_left(array, reas
     assert list(found) == ["good"] and skipped == {"layer": reason}
     with pytest.raises(ValueError, match=f"vectors: layer is {reason}"):
         read({"layer": array})
+
+
+@pytest.mark.parametrize("concatenate", [False, True])
+def test_counters_and_settings_beside_floats_are_skipped_and_listed(concatenate):
+    state = {"weight": A / 10, "tracked": np.array(5000), "step": np.float32(5000), "epoch": 7, "ids": np.arange(3)}
+    found, skipped = read_vectors(
+        state | {"model": "lenet", "tags": np.array(["a"]), "frozen": None}, 50, 0, concatenate
+    )
+    assert found.pop("weight").tolist() == [0, 0.1, 0.2, 0.3, 0.4, 0.5]
+    assert list(found) == ([] if concatenate else ["ids"])
+    assert skipped == {
+        "model": "text",
+        "tracked": "a single integer",
+        "step": "a single number",
+        "epoch": "a single integer",
+        "tags": "text",
+        "frozen": "None",
+    } | ({"ids": "not of floats"} if concatenate else {})
+
+
+def test_a_mistyped_file_is_not_taken_for_text():
+    with pytest.raises(ValueError, match="'absent.npy' is neither a file nor a name"):
+        read({"good": A / 10, "other": "absent.npy"})

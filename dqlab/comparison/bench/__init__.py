@@ -53,7 +53,10 @@ def distortion(
 
         - "gaussian", "heavy-tailed", "log-normal", "sparse", "convnet" or "perceptron": see `make_vector`;
         - an array or a tensor of any shape, or a list of numbers, which is flattened;
-        - the path of an .npy or .npz file. Pickles are never loaded.
+        - the path of an .npy, .npz, .safetensors, .pt or text file. No code from a file is executed; .pt files
+          need PyTorch 2.10 or later for that.
+
+        Beside arrays of floats, single numbers such as counters, text and None are skipped.
 
         Floats of up to 32 bits are measured as float32, and other numbers as float64.
     bits : float or sequence of float, optional
@@ -65,7 +68,8 @@ def distortion(
     dim : int, optional
         The length of synthetic vectors. The default is that of the first quantizer that has one, or 65,536.
     concatenate : bool
-        Whether to join all arrays into one vector. By default each is measured separately.
+        Whether to join all arrays into one vector, without those of integers if some hold floats. By default each is
+        measured separately.
     seed : int
     progress : bool
         Whether to show a progress bar.
@@ -84,7 +88,7 @@ def distortion(
     -----
     UserWarning
         If some measurements fail. The result keeps the others, and lists the causes in ``failures``.
-        Also if some vectors are empty or all zeros; the result lists them in ``skipped``.
+        Also if some entries are skipped, as are empty arrays and those of zeros; the result lists them in ``skipped``.
 
     Examples
     --------

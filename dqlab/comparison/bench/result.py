@@ -49,7 +49,7 @@ class Distortion:
     failures : tuple
         The ``vector``, ``quantizer``, ``cause`` and ``traceback`` of every measurement that failed.
     skipped : dict
-        The labels of the vectors that were not measured, each with its reason: "empty" or "all zeros".
+        The labels of the vectors that were not measured, each with its reason, such as "all zeros" or "text".
     """
 
     frame: Any

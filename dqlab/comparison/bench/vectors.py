@@ -4,21 +4,16 @@ from __future__ import annotations
 
 import numbers
 import os
-import zipfile
-import zlib
 from collections.abc import Container, Iterator, Mapping, Sequence
 from pathlib import Path
-from tokenize import TokenError
 from typing import Any
 
 import numpy as np
 
 from ... import _checks
 from .. import specs
-from . import samples
-
-MAGIC = (b"\x93NUMPY", b"PK\x03\x04", b"PK\x05\x06")  # .npy, .npz, and an .npz without arrays
-DAMAGE = (ValueError, EOFError, SyntaxError, TokenError, MemoryError, zipfile.BadZipFile, zlib.error)
+from . import files, samples
+from .files.contents import Skipped
 
 
 def read_vectors(
@@ -28,24 +23,56 @@ def read_vectors(
 
     `dim` is the length of the synthetic ones.
     """
-    found: dict[str, np.ndarray] = {}
-    for label, array in list_arrays(given, None, dim, seed):
-        label = make_unique(label or "vector", found)
-        found[label] = flatten(array, label)
-    if not found:
+    entries: dict[str, Any] = {}
+    for label, entry in list_arrays(given, None, dim, seed):
+        entries[make_unique(label or "vector", entries)] = entry
+    if not entries:
         raise ValueError("vectors: expected at least one, got none")
+    arrays, skipped = select_arrays(entries, concatenate)
+    found = {label: flatten(array, label) for label, array in arrays.items()}
     if concatenate and len(found) > 1:
         found = {f"{len(found)} arrays": np.concatenate(list(found.values()))}
-    skipped = {label: "all zeros" if one.size else "empty" for label, one in found.items() if not one.any()}
-    if len(skipped) == len(found):
-        raise ValueError(f"vectors: {describe_skipped(skipped)}, so an error relative to the norm is undefined")
-    return {label: vector for label, vector in found.items() if label not in skipped}, skipped
+    zeros = {label: "all zeros" if one.size else "empty" for label, one in found.items() if not one.any()}
+    if len(zeros) == len(found):
+        consequence = "an error relative to the norm is undefined" if zeros else "there is nothing to measure"
+        raise ValueError(f"vectors: {describe_skipped(zeros | skipped)}, so {consequence}")
+    return {label: vector for label, vector in found.items() if label not in zeros}, zeros | skipped
+
+
+def select_arrays(entries: Mapping[str, Any], concatenate: bool) -> tuple[dict[str, np.ndarray], dict[str, str]]:
+    """The arrays to measure, and why the other entries are skipped.
+
+    Beside arrays of floats, the other entries of a checkpoint are counters and settings. One of them could dominate the
+    norm of a concatenated vector.
+    """
+    skipped = {label: entry.reason for label, entry in entries.items() if isinstance(entry, Skipped)}
+    others = {label: reason for label, entry in entries.items() if (reason := describe_non_number(entry))}
+    left_out = skipped | others
+    arrays = {label: convert_to_numpy(entries[label], label) for label in entries if label not in left_out}
+    if not any(array.ndim and array.size and array.dtype.kind not in "biu" for array in arrays.values()):
+        for label in others:
+            convert_to_numpy(entries[label], label)  # raises, and says what was expected
+        return arrays, skipped
+    for label, array in arrays.items():
+        is_integer = array.dtype.kind in "biu"
+        if not array.ndim or (is_integer and array.size == 1):
+            skipped[label] = "a single integer" if is_integer else "a single number"
+        elif is_integer and concatenate:
+            skipped[label] = "not of floats"
+    return {label: array for label, array in arrays.items() if label not in skipped}, skipped | others
+
+
+def describe_non_number(entry: object) -> str:
+    """What an entry is if it is None or an array of text; otherwise empty."""
+    if entry is None:
+        return "None"
+    return "text" if isinstance(entry, np.ndarray) and entry.dtype.kind in "US" else ""
 
 
 def describe_skipped(skipped: Mapping[str, str]) -> str:
     """The first few skipped vectors, for a message."""
     first = [f"{label} is {reason}" for label, reason in list(skipped.items())[:3]]
-    return ", ".join(first) + (f", and {len(skipped) - 3} more are empty or all zeros" if len(skipped) > 3 else "")
+    return ", ".join(first) + (f", and {len(skipped) - 3} more are skipped" if len(skipped) > 3 else "")
 
 
 def make_unique(label: str, taken: Container[str]) -> str:
@@ -64,26 +91,28 @@ def list_arrays(given: Any, label: str | None, dim: int | None, seed: int) -> It
     elif isinstance(given, (str, os.PathLike)):
         yield from list_arrays(load_file(given), label or Path(given).stem, dim, seed)
     elif isinstance(given, Mapping):
+        has_data = not all(isinstance(value, (str, os.PathLike)) for value in given.values())
         for key, value in given.items():
-            yield from list_arrays(value, f"{label}/{key}" if label else str(key), dim, seed)
+            entry = Skipped("text") if has_data and is_remark(value) else value
+            yield from list_arrays(entry, f"{label}/{key}" if label else str(key), dim, seed)
     elif isinstance(given, (list, tuple)) and given and not isinstance(given[0], (numbers.Number, np.bool_)):
-        files = [one for one in given if isinstance(one, (str, os.PathLike)) and find_name(one) is None]
+        paths = [one for one in given if isinstance(one, (str, os.PathLike)) and find_name(one) is None]
         for index, value in enumerate(given):
             has_name = isinstance(value, (str, os.PathLike)) and not label
-            name = label_file(value, files) if has_name and value in files else None
+            name = label_file(value, paths) if has_name and value in paths else None
             yield from list_arrays(value, name if has_name else f"{label or 'vector'} {index}", dim, seed)
     else:
         yield label, given
 
 
-def label_file(file: str | os.PathLike[str], files: Sequence[str | os.PathLike[str]]) -> str:
-    """The stem of a file, with as many of its folders as distinguish it from the other `files`."""
+def label_file(file: str | os.PathLike[str], paths: Sequence[str | os.PathLike[str]]) -> str:
+    """The stem of a file, with as many of its folders as distinguish it from the other `paths`."""
 
     def split(one: str | os.PathLike[str]) -> tuple[str, ...]:
         path = Path(os.path.abspath(Path(one).expanduser()))
         return *path.parent.parts, path.stem
 
-    own, others, count = split(file), set(map(split, files)), 1
+    own, others, count = split(file), set(map(split, paths)), 1
     while any(other != own and other[-count:] == own[-count:] for other in others):
         count += 1
     return Path(*own[-count:]).as_posix()
@@ -95,35 +124,25 @@ def find_name(given: Any) -> str | None:
     return names.get(specs.plain(given)) if isinstance(given, str) and "/" not in given else None
 
 
+def is_remark(value: object) -> bool:
+    """Whether a value is text, such as a model's name, that cannot be meant as a test vector or a file."""
+    if not isinstance(value, str) or find_name(value) is not None:
+        return False
+    return not (value.lower().endswith(files.SUFFIXES) or os.path.isfile(os.path.expanduser(value)))
+
+
 def load_file(given: str | os.PathLike[str]) -> Any:
-    """The array of an .npy file, or the arrays of an .npz file by name."""
+    """The array in a file, or its entries by name."""
     path = Path(given).expanduser()
     if not path.is_file():
-        hint = specs.near(str(given), samples.NAMES) or f"; expected .npy, .npz or one of {', '.join(samples.NAMES)}"
+        expected = f"; expected {', '.join(files.SUFFIXES)} or one of {', '.join(samples.NAMES)}"
+        hint = specs.near(str(given), samples.NAMES) or expected
         raise ValueError(f"vectors: {str(given)!r} is neither a file nor a name{hint}")
-    with path.open("rb") as file:
-        if not file.read(6).startswith(MAGIC):
-            raise ValueError(f"vectors: {path} is not an .npy or .npz file; write one with numpy.save or numpy.savez")
-        file.seek(0)
-        try:
-            found = np.load(file, allow_pickle=False)
-            arrays = found if isinstance(found, np.ndarray) else dict(found)
-        except DAMAGE as error:
-            if "allow_pickle" in str(error):
-                raise ValueError(
-                    f"vectors: {path} holds pickles, which are never loaded; save with numpy.savez(path, **arrays)"
-                ) from None
-            raise ValueError(f"vectors: {path} cannot be read: {error}") from None
-    if isinstance(arrays, dict) and not (arrays and all(isinstance(one, np.ndarray) for one in arrays.values())):
-        raise ValueError(
-            f"vectors: {path} is an archive, but not of NumPy arrays; save tensors with numpy.savez(path, **arrays)"
-        )
-    return arrays
+    return files.load_file(path)
 
 
-def flatten(array: Any, label: str) -> np.ndarray:
+def flatten(array: np.ndarray, label: str) -> np.ndarray:
     """An array as a finite vector in native byte order: float32 if that holds its type of float, else float64."""
-    array = convert_to_numpy(array, label)
     is_narrow = array.dtype.kind == "f" and array.dtype.itemsize <= 4 or array.dtype.kind == "V"
     with np.errstate(over="ignore"):  # a long double beyond float64 is reported below
         vector = np.ascontiguousarray(array, np.float32 if is_narrow else np.float64).reshape(-1)

@@ -1,0 +1,90 @@
+"""Read numbers from text: a list, or a table in any dialect that `dqlab.tables` knows."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import numpy as np
+
+from ....tables import numbers
+from ....tables.encodings import as_utf8
+from ....tables.files import content
+from ....tables.layout import Layout, layout
+from .contents import Contents, Skipped
+
+LARGEST = 2**30  # bytes
+WITH_DECIMAL_COMMA = re.compile(r"\s*[-+]?\d+(,\d+)?([eE][-+]?\d+)?\s*")
+NUMBERED_HEADERS = (("", "0"), ("0", "1"), ("", "0", "1"))  # `layout` recognises those of three columns or more
+FORMATS = ".npy, .npz, .safetensors, .pt or text"
+
+
+def read_numbers(path: Path) -> Contents:
+    """All numbers as one array; or the columns by name, if a table names them."""
+    try:
+        data, _ = as_utf8(content(path, LARGEST), path.name)
+        data = data.strip()
+        is_one_line = b"\n" not in data and b"\r" not in data
+        return parse_list(data.decode()) if is_one_line or data.startswith(b"[") else parse_table(data, path.name)
+    except ValueError as error:
+        raise ValueError(f"is not a file of numbers ({FORMATS}): {error}") from None
+
+
+def parse_list(text: str) -> np.ndarray:
+    """Numbers in one line of any length, or in brackets as JSON and Python write them."""
+    if re.search(r"\d,\d", text) and re.search(r"\d[;\t ]+[-+]?\d", text):  # the commas are not the separators
+        text = text.replace(",", ".")
+    words = re.findall(r"[^][\s,;]+", text)
+    if not words:
+        raise ValueError("it is empty")
+    try:
+        return np.array([float(word) for word in words])
+    except ValueError as error:
+        raise ValueError(str(error)[:80]) from None
+
+
+def parse_table(data: bytes, name: str) -> Contents:
+    lines = numbers.head(data, name)
+    plan = find_numbered_header(lines, layout(lines, name))
+    check_commas(lines, plan)
+    table = numbers.columns(data, name, plan, plan.text)
+    names = plan.names or ()
+    has_index = len(names) > 1 and not names[0]  # as pandas and R write it
+    empty = np.isnan(table.values).all(axis=0)  # text, or what follows a separator at the end of the rows
+    columns = [index for index in range(has_index, plan.width) if not empty[index]]
+    if not columns:
+        raise ValueError("it has no column of numbers")
+    for index in columns:
+        if index in table.missing:
+            raise ValueError(f"line {table.missing[index][0]} lacks a number in column {index + 1}")
+    are_named = any(not name.isdecimal() for name in names[has_index:] if name)
+    if plan.width - has_index == 1 or not (are_named or plan.text):
+        return table.values[:, columns]
+    labels = [name or f"column {index + 1}" for index, name in enumerate(names or plan.width * [""])]
+    labels = [label if labels.count(label) == 1 else f"{label} {index + 1}" for index, label in enumerate(labels)]
+    found: dict[str, np.ndarray | Skipped] = {
+        labels[index]: restore_integers(table.values[:, index]) for index in columns
+    }
+    return found | {labels[index]: Skipped("text") for index in plan.text}
+
+
+def find_numbered_header(lines: list[str], plan: Layout) -> Layout:
+    """Recognise the names that pandas gives to the columns of a narrow table, which look like a row of numbers."""
+    cells = tuple(lines[0].split(plan.separator))
+    if cells in NUMBERED_HEADERS and any("." in line for line in lines):
+        return plan._replace(names=cells, header=1, first=2)
+    return plan
+
+
+def check_commas(lines: list[str], plan: Layout) -> None:
+    """Refuse a column with decimal commas, which would be read as two columns of integers."""
+    rows = [line for line in lines[plan.first - 1 :] if line.strip()]
+    names_both = plan.names is not None and all(plan.names)
+    if plan.separator == "," and plan.width == 2 and not names_both and all(map(WITH_DECIMAL_COMMA.fullmatch, rows)):
+        raise ValueError("its commas may be decimal signs or separators; write decimal points, or name both columns")
+
+
+def restore_integers(column: np.ndarray) -> np.ndarray:
+    """A column of counters as integers, so that it is not taken for coordinates."""
+    are_integers = (abs(column) < 2**53).all() and (column == column.round()).all()
+    return column.astype(np.int64) if are_integers else column
