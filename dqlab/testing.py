@@ -20,14 +20,15 @@ from .algorithms._engine.replay import find_leak
 from .algorithms._engine.run import Trace
 from .algorithms.names import resolve_method
 from .bits import DecodeError, Message
+from .quantizers import declared_bounds
+from .quantizers.declared_bounds import DRAWS
+from .quantizers.hard_inputs import draw_outputs, list_boundary, move_inside
 from .quantizers.verbs import tail
 from .streams import stream
 
 __all__ = ["Report", "Verdict", "check"]
 
 SCALES = (1.0, 0.013, 250.0)
-DRAWS = 2000  # of a quantizer, to estimate its mean
-CHANCE = 5.0  # standard errors: an unbiased quantizer of 10 coordinates is called biased once in 170,000 checks
 
 
 class Verdict(NamedTuple):
@@ -46,11 +47,14 @@ class Report(NamedTuple):
     verdicts : tuple of Verdict
     measured : tuple of str
         Observations beyond the contracts.
+    domain : str
+        The inputs that a quantizer was found to take.
     """
 
     subject: str
     verdicts: tuple[Verdict, ...]
     measured: tuple[str, ...]
+    domain: str = ""
 
     def __bool__(self) -> bool:
         return not any(verdict.broken for verdict in self.verdicts)
@@ -62,7 +66,7 @@ class Report(NamedTuple):
             lines.append(f"  {'BROKEN' if verdict.broken else 'holds '}  {verdict.contract}")
             if verdict.broken:
                 lines += textwrap.wrap(verdict.broken, 88, initial_indent=" " * 10, subsequent_indent=" " * 10)
-        return "\n".join([*lines, *(f"  seen    {fact}" for fact in self.measured)])
+        return "\n".join([*lines, *(f"  seen    {fact}" for fact in (*self.measured, self.domain) if fact)])
 
 
 def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
@@ -88,6 +92,12 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
 
     Notes
     -----
+    A quantizer has one more contract for each bound that its class declares: `domain`, `dynamic_range`,
+    `covering_radius`, `own_norm_cells`, `points`, `variance_bound`, `relative_variance`, `second_moment_bound` and
+    `contraction`. Either variance, or ``unbiased = True``, also declares that it has no bias. `check` searches the
+    domain for a counterexample; if the domain is unbounded, absolute bounds refer to the ball of radius
+    `dynamic_range`. Means are estimated from 2000 draws, so a bound that is only slightly too small may pass.
+
     To find information that a method uses without sending it, `check` runs 20 steps twice in plain Python. In the
     second run the workers' gradients and losses are scaled and shifted, but the server receives the messages of the
     first. The iterates and the `scale` of every message must agree to a relative 1e-9. This detects a step that uses
@@ -105,7 +115,7 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
     --------
     >>> import dqlab as dq
     >>> dq.testing.check(dq.quantizers.ScaledSign(dim=5))
-    ScaledSign(dim=5): 7 of 7 contracts hold
+    ScaledSign(dim=5): 10 of 10 contracts hold
       holds   Its arrays are whole: finite, one number a coordinate, and the input is unchanged.
       holds   Messages are exact: what is unpacked are the codes, and every bit is counted.
       holds   The receiver computes the vector that a simulation uses, to the last bit.
@@ -113,13 +123,18 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
       holds   Float32 goes the same way.
       holds   Equal randomness gives equal codes, and the decoder needs none.
       holds   Damaged messages are refused.
+      holds   No error exceeds its covering_radius.
+      holds   For one key it has no more outputs than its points.
+      holds   The mean squared norm of an output is at most its second_moment_bound.
       seen    37 bits a message, 7.4 a coordinate.
       seen    Biased: the mean of 2000 draws is off by 61% of the vector's length.
+      seen    Its domain is practically unbounded.
     """
     if isinstance(subject, type):
         raise TypeError(f"subject: expected an instance, such as {subject.__name__}(...), got the class")
     if dqq.encode.has(subject) and dqq.decode.has(subject):
-        return report(subject, QUANTIZERS, (subject,), (length, mean))
+        found = report(subject, QUANTIZERS + declared_bounds.list_contracts(subject), (subject,), (length, mean))
+        return found._replace(domain=declared_bounds.describe_domain(subject)) if found else found
     if not (first.has(subject) and step.has(subject)):
         raise TypeError(f"subject: expected a class with @dqlab.quantizer or @dqlab.method, got {subject!r}")
     held = problems.random_spectrum(10.0, stream(0, "problem"), n=6) if problem is None else problem
@@ -164,7 +179,7 @@ def report(
 def inputs(quantizer: Any, count: int = 10, scale: float = 1.0, seed: int = 0) -> Iterator[np.ndarray]:
     """Test vectors at a scale: 0, both ends of an axis of the ball, its diagonal, and random points of the ball.
 
-    If the domain has no negative numbers, as that of gains, their absolute values.
+    They are shortened if the domain is smaller, and lose their signs if it has no negative numbers.
     """
     rng, n = stream(seed, "inputs"), quantizer.dim
     axis = np.zeros(n)
@@ -174,7 +189,7 @@ def inputs(quantizer: Any, count: int = 10, scale: float = 1.0, seed: int = 0) -
         u = rng.standard_normal(n)
         directions.append(rng.random() ** (1 / n) * u / np.linalg.norm(u))
     for u in directions:
-        yield scale * (u if dqq.inside(quantizer, u) else abs(u))
+        yield scale * move_inside(quantizer, u)
 
 
 def arrays(quantizer: Any) -> None:
@@ -194,8 +209,9 @@ def arrays(quantizer: Any) -> None:
 
 def messages(quantizer: Any) -> None:
     """Messages are exact: what is unpacked are the codes, and every bit is counted."""
+    boundary = list_boundary(quantizer)  # where the largest codes and the longest messages are
     for scale in SCALES:
-        for u in inputs(quantizer, scale=scale):
+        for u in [*inputs(quantizer, scale=scale), *(boundary if scale == 1 else ())]:
             codes = dqq.encode(quantizer, u, scale)
             message = dqq.pack(quantizer, codes)
             said = dqq.nbits(quantizer)
@@ -289,24 +305,10 @@ def length(quantizer: Any) -> str:
 
 def mean(quantizer: Any) -> str:
     """Whether the mean of many draws is the vector itself, for a dense, a sparse and a spiky one."""
-    *_, dense = inputs(quantizer, 1, 0.9, seed=6)
-    sparse, spiky = np.zeros(quantizer.dim), dense / 20
-    sparse[:2], spiky[0] = (0.8, 0.08)[: quantizer.dim], 0.8
-    for name, u in {"the": dense, "a sparse": sparse, "a spiky": spiky}.items():
-        if dqq.inside(quantizer, u) and (bias := measure_bias(quantizer, u)):
+    for name, u in declared_bounds.list_bias_inputs(quantizer).items():
+        if bias := declared_bounds.measure_bias(u, draw_outputs(quantizer, u, DRAWS)):
             return f"Biased: the mean of {DRAWS} draws is off by {bias:.0%} of {name} vector's length."
     return f"Unbiased within sampling error ({DRAWS} draws each for a dense, a sparse and a spiky vector)."
-
-
-def measure_bias(quantizer: Any, u: np.ndarray) -> float:
-    """The relative error of the mean of many draws; 0 if chance explains it."""
-    rng = stream(0, "draws")
-    draws = np.array([dqq.quantize(quantizer, u, 1.0, rng, shared) for shared in range(DRAWS)])
-    off, error = draws.mean(axis=0) - u, draws.std(axis=0) / np.sqrt(DRAWS)
-    rare = 15 * np.ptp(draws, axis=0).max() / DRAWS  # a rare outcome may be missing from the draws, and from `error`
-    if (np.abs(off) <= np.maximum(CHANCE * error, rare) + 1e-6 * np.abs(u).max()).all():
-        return 0.0
-    return float(np.linalg.norm(off) / np.linalg.norm(u))
 
 
 def history(method: Any, problem: Any, quantizer: Any, steps: int = 20, **options: Any) -> Any:
