@@ -43,9 +43,9 @@ def compress(
         ``state_dict`` or ``model.parameters()``. Keys are strings or integers. Numbers, strings and None may stand
         beside the arrays. Arrays of integers and bool are stored exactly, on top of the budget.
     bits : float
-        From 0.25 to 8, per float; equal arrays count once. The budget includes the exact floats, names, shapes and
-        checksum. If the last three take more than about an eighth of it, the result may exceed it by their size and
-        128 bytes.
+        From 0.25 to 8, per float; equal arrays count once. The budget includes the exact floats, and a header with
+        names, shapes and scalars. If the header takes more than about an eighth of the budget, the result may exceed
+        the budget by the header's size and 128 bytes.
     seed : int
         Seed of the dither, which also depends on the entries. Give every client and every round another.
     unbiased : bool
@@ -108,10 +108,10 @@ def decompress(data: bytes | np.ndarray, *, like: object = None, max_entries: in
     like : array or container, optional
         A template with the same keys and shapes, such as the input of `compress`. The result has its containers,
         array types and dtypes, and tensors are on its devices. Iterators give lists. Tensors require no gradient, and
-        None in the data stays None.
+        None in the place of an array stays None.
     max_entries : int
         Time and memory are at most proportional to this limit and to the length of the data. A few bytes can describe
-        a huge array of zeros, so a server should pass the size that it expects, or `like`.
+        a huge array of zeros, so a server should pass the size that it expects.
 
     Raises
     ------

@@ -82,6 +82,7 @@ def choose_precision(dtypes: Iterable[np.dtype]) -> np.dtype:
 def write_description(root: Node, layouts: Sequence[Layout], limits: Limits) -> bytes:
     text = json.dumps(describe_node(root, layouts), separators=(",", ":")).encode()
     limits.check_description(len(text))
+    limits.check_brackets(text)
     return container.deflate(text)
 
 
@@ -109,8 +110,10 @@ def describe_array(layout: Layout) -> list[object]:
 def read_description(data: container.Bytes, limits: Limits) -> tuple[Node, list[Layout]]:
     """The inverse of `write_description`, for bytes that anybody may have written."""
     limits.check_description(container.measure_inflated(data, limits.most_description))
+    text = container.inflate(data)
+    limits.check_brackets(text)
     try:
-        described = json.loads(container.inflate(data))
+        described = json.loads(text)
     except (ValueError, RecursionError):
         raise DecodeError(DAMAGED) from None
     layouts: list[Layout] = []

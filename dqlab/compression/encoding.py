@@ -82,7 +82,7 @@ def warn_of_budget(exact: Sequence[Leaf], size: int, budget: int, entries: int) 
         effect = "so the result may exceed it"
     else:
         effect = "which leaves little for the others"
-    remedy = "name in lossy= those that may be rounded (variances may not)"
+    remedy = "name in lossy= those that may be rounded (but a rounded variance can be negative)"
     enough = math.ceil(10 * 8 * size / EXACT_FRACTION / entries + 0.5) / 10
     if enough <= MOST_RATE:
         remedy = f"raise bits to {enough:g}, or {remedy}"
@@ -98,5 +98,5 @@ def warn_of_range(vector: np.ndarray, lossy: Sequence[Leaf]) -> None:
     leaf = lossy[int(np.searchsorted(ends, index, side="right"))]
     _checks.warn(
         f"{leaf.label}: has entries up to {abs(vector[index]):.3g}, too many to be stored exactly, and much smaller "
-        f"entries lose their precision; pass exact=[{leaf.name!r}], or compress the large and the small separately"
+        f"entries lose their precision; pass exact=[{leaf.name or '*'!r}], or compress the large and the small separately"
     )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import numbers
+from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from fnmatch import fnmatchcase
 
@@ -15,6 +16,9 @@ from .ties import find_ties
 
 # Variances of normalisation layers (PyTorch, Keras) and of optimisers. One negative entry makes a model return NaN.
 VARIANCES = ("running_var", "moving_variance", "exp_avg_sq", "square_avg")
+# Keys that are too common to go by alone: of optimisers' second moments, and of Flax's statistics.
+MOMENT_KEYS = {"nu", "sum", "sum_of_squares", "acc_delta", "exp_inf", "variance"}
+STATISTIC_KEY = "var"
 MOST_CHANNELS = 1 << 15  # a longer vector is data rather than a bias, even if a matrix has an axis of its length
 MOST_NUMBERS = 64  # a longer list of Python numbers is data rather than settings
 
@@ -60,7 +64,7 @@ def check_finite(leaf: Leaf, allow_infinity: bool = False) -> None:
         return
     index = tuple(map(int, np.unravel_index(valid.argmin(), leaf.array.shape)))
     value = leaf.array[index]
-    remedy = f"; if it is meant, pass exact=[{leaf.name!r}]" if np.isinf(value) else ""
+    remedy = f"; if it is meant, pass exact=[{leaf.name or '*'!r}]" if np.isinf(value) else ""
     raise ValueError(f"{leaf.label}: expected finite numbers, got {value} at index {index}{remedy}")
 
 
@@ -68,18 +72,37 @@ def find_fragile(floats: dict[int, Leaf]) -> set[int]:
     """The arrays that stay exact by default. A step that suits the large arrays can be far too coarse for them."""
     arrays = [leaf.array for leaf in floats.values() if leaf.array.size]
     largest = max((array.size for array in arrays), default=0)
-    longest_axis = max((max(array.shape) for array in arrays if not is_vector(array)), default=0)
+    channels = find_channels(arrays)
     # If the largest array were a square matrix, this would be two of its rows.
     most_entries = min(2 * math.sqrt(largest), largest / 16)
     fragile = set()
     for index, leaf in floats.items():
         size = leaf.array.size
-        is_per_channel = is_vector(leaf.array) and size <= min(longest_axis, MOST_CHANNELS)
+        is_per_channel = is_vector(leaf.array) and size in channels
         is_setting = leaf.from_numbers and size <= MOST_NUMBERS
-        is_variance = any(word in leaf.name for word in VARIANCES)
-        if size <= most_entries or is_per_channel or is_setting or is_variance:
+        if size <= most_entries or is_per_channel or is_setting or is_variance(leaf):
             fragile.add(index)
     return fragile
+
+
+def find_channels(arrays: Sequence[np.ndarray]) -> set[int]:
+    """The lengths of the vectors that have one entry per channel of a layer."""
+    axes = [max(array.shape) for array in arrays if not is_vector(array)]
+    if not axes:
+        return set()
+    longest_axis = max(axes)
+    lengths = Counter(array.size for array in arrays if is_vector(array) and array.size <= MOST_CHANNELS)
+    # A normalisation layer has several vectors of one length, which no matrix needs to share.
+    return {length for length, count in lengths.items() if length <= longest_axis or count > 1}
+
+
+def is_variance(leaf: Leaf) -> bool:
+    keys = leaf.name.split(".")
+    if any(word in leaf.name for word in VARIANCES):
+        return True
+    if keys[-1] == STATISTIC_KEY:
+        return leaf.array.size <= MOST_CHANNELS
+    return not MOMENT_KEYS.isdisjoint(keys) and bool(leaf.array.min(initial=0) >= 0)
 
 
 def is_vector(array: np.ndarray) -> bool:

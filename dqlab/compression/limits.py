@@ -52,6 +52,14 @@ class Limits:
         if self._items > MOST_ITEMS:
             raise self._error(f"{self._name}: has more than {MOST_ITEMS} items, which is the limit; stack the arrays")
 
+    def check_brackets(self, text: bytes) -> None:
+        """A bound on the objects that parsing this JSON would make, since the items are counted only afterwards."""
+        most = 2 * (BASE_ITEMS + self.max_entries)
+        if text.count(b"[") + text.count(b"{") > most:
+            raise self._error(
+                f"{self._name}: has more than {most} items, which is the limit if max_entries is {self.max_entries}"
+            )
+
     def check_description(self, length: int) -> None:
         if length > self.most_description:
             raise self._error(

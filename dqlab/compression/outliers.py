@@ -20,7 +20,8 @@ from .container import deflate
 GAP_OCTAVES = 6  # entries above this many octaves without any entry are outliers
 TAIL_FRACTION = 1 / 64
 TAIL_OCTAVES = 10  # so are entries this far above the largest TAIL_FRACTION of the nonzero entries
-MOST_FILL_OCTAVES = 4  # outliers that occupy so few octaves are probably repeated values, which cost little
+FILL_GAP_OCTAVES = 2  # suffice for fill values, such as -9999 beside temperatures
+MOST_FILL_VALUES = 4  # distinct ones; repeated values cost little
 RESOLVED_OCTAVES = 16  # below the largest entry; of the codec's 21, the last give less than 5 bits
 MOST_BELOW_GAP = 1 / 4  # of the nonzero entries; fewer are usually just negligible, like those of dead channels
 INDEX_BYTES = 8
@@ -56,26 +57,30 @@ def bound_octave(octave: int, dtype: np.dtype) -> np.floating:
     return bound
 
 
-def list_gaps(counts: np.ndarray) -> list[int]:
-    """The octaves that have entries, and above them none for GAP_OCTAVES, and then some again."""
+def list_gaps(counts: np.ndarray, width: int = GAP_OCTAVES) -> list[int]:
+    """The octaves that have entries, and above them none for `width` octaves, and then some again."""
     occupied = np.flatnonzero(counts)
-    return [int(octave) for octave in occupied[:-1][np.diff(occupied) > GAP_OCTAVES]]
+    return [int(octave) for octave in occupied[:-1][np.diff(occupied) > width]]
 
 
 def find_outliers(vector: np.ndarray, counts: np.ndarray, allowance: int) -> Outliers:
     """As many of the huge entries as fit into `allowance` bytes."""
     above = counts.sum() - np.cumsum(counts)
     tail = int(np.argmax(above <= TAIL_FRACTION * counts.sum())) + TAIL_OCTAVES
-    for octave in sorted([*list_gaps(counts), tail]):
+    far_below = {*list_gaps(counts), tail}
+    for octave in sorted({*far_below, *list_gaps(counts, FILL_GAP_OCTAVES)}):
         if octave >= counts.size or above[octave] == 0:
             break
         are_few = above[octave] * (vector.itemsize + DEFLATED_INDEX_BYTES) <= 2 * allowance
-        are_repeated = np.count_nonzero(counts[octave + 1 :]) <= MOST_FILL_OCTAVES
-        if not (are_few or are_repeated):
+        are_huge = are_few and octave in far_below
+        may_be_fills = np.count_nonzero(counts[octave + 1 :]) <= MOST_FILL_VALUES
+        if not (are_huge or may_be_fills):
             continue
         bound = bound_octave(octave, vector.dtype)
         indices = np.flatnonzero((vector >= bound) | (vector <= -bound))
         found = Outliers(indices, vector[indices])
+        if not are_huge and np.unique(found.values).size > MOST_FILL_VALUES:
+            continue
         if len(deflate(write_outliers(found))) <= allowance:
             return found
     return Outliers(np.zeros(0, np.int64), vector[:0])

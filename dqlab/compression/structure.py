@@ -84,7 +84,9 @@ def is_numbers(value: object) -> bool:
     kinds = set(map(type, value))
     if kinds == {int, float}:
         return all(type(item) is float or abs(item) <= LARGEST_EXACT_INTEGER for item in value)
-    return kinds in ({int}, {float})
+    if kinds == {int}:  # NumPy would convert a mixture of int64 and uint64 to floats
+        return max(value) < 1 << 63 or min(value) >= 1 << 63
+    return kinds == {float}
 
 
 def open_container(value: object) -> Container | None:
@@ -122,6 +124,8 @@ def convert_array(value: object, label: str) -> np.ndarray:
     if hasattr(value, "detach"):
         tensor = value.detach().cpu().to_dense()
         value = tensor.float() if str(tensor.dtype).startswith(("torch.bfloat", "torch.float8")) else tensor
+    if isinstance(value, int) and not -(1 << 63) <= value < 1 << 64:
+        raise ValueError(f"{label}: expected an integer of at most 64 bits; pass a longer one as text")
     array = np.asarray(_checks.unmasked(value, label))
     if array.dtype.name.startswith(("bfloat", "float8")):
         array = array.astype(np.float32)

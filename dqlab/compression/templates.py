@@ -31,8 +31,12 @@ def bind_template(like: object, node: Node, layouts: Sequence[Layout], path: Pat
     if isinstance(node, int):
         convert = bind_array(like, layouts[node], label)
         return lambda arrays: convert(arrays[node])
+    if isinstance(node, str) and not isinstance(like, str | None):
+        raise DecodeError(f"{label}: is {describe_type(like)}, and the data have text there")
+    if node is None and open_container(like) is not None:
+        raise DecodeError(f"{label}: is {describe_type(like)}, and the data have None there")
     if not isinstance(node, Branch):
-        return lambda arrays: node  # None, such as the gradient of a frozen parameter, or text
+        return lambda arrays: node  # None may stand for an array, such as the gradient of a frozen parameter
     items = list_items(like, node, label)
     builders = {key: bind_template(item, node.children[key], layouts, (*path, key)) for key, item in items.items()}
     return lambda arrays: fill_container(like, [build(arrays) for build in builders.values()])
@@ -93,7 +97,7 @@ def bind_array(like: object, layout: Layout, label: str) -> Callable[[np.ndarray
         check_shape((len(like),), layout, label)
         return lambda array: fill_container(like, array.tolist())
     if not hasattr(like, "shape") or not hasattr(like, "dtype"):
-        raise DecodeError(f"{label}: is {describe_type(like)}, and the data have an array there")
+        raise DecodeError(f"{label}: is {describe_type(like)}, and the data have an array there; pass a NumPy array")
     check_shape(tuple(like.shape), layout, label)
     holds_floats = "float" in str(like.dtype).lower() or getattr(like.dtype, "kind", "") == "f"
     if layout.dtype.kind == "f" and not holds_floats:

@@ -91,6 +91,7 @@ def test_the_largest_float16_stays_finite():
         ({"w": draw(999), "x": np.full(999, np.nan)}, {"exact": "x"}, r"arrays\['x'\]: .* nan"),
         ({"w": np.append(draw(999), np.inf)}, {}, r"inf at index \(999,\)"),
         ({"f": print}, {}, r"arrays\['f'\]: .*builtin_function"),
+        ({"seed": 2**70}, {}, "at most 64 bits"),
         ({1.0, 2.0}, {}, "got set"),
         ("model.pt", {}, "only text"),
         (["a.npy", "b.npy"], {}, "only text"),

@@ -63,6 +63,22 @@ def test_the_state_of_adam_keeps_its_second_moments_and_settings(training):
     assert all(got["state"][i]["exp_avg_sq"].equal(state["state"][i]["exp_avg_sq"]) for i in state["state"])
 
 
+@pytest.mark.parametrize("name", ["Adagrad", "Adadelta", "Adamax", "RMSprop", "NAdam"])
+def test_a_restored_optimiser_takes_finite_steps(name):
+    torch = pytest.importorskip("torch")
+    weight = torch.zeros(100, 100, requires_grad=True)
+    optimiser = getattr(torch.optim, name)([weight])
+    weight.grad = torch.from_numpy(draw((100, 100)))
+    optimiser.step()
+    state = optimiser.state_dict()
+    with pytest.warns(UserWarning, match="stay exact"):
+        data = dq.compress(state)
+    optimiser.load_state_dict(dq.decompress(data, like=state))
+    weight.grad *= 1e-3
+    optimiser.step()
+    assert weight.abs().max() < 1
+
+
 @pytest.mark.parametrize(
     ("shapes", "wanted"),
     [
@@ -70,6 +86,8 @@ def test_the_state_of_adam_keeps_its_second_moments_and_settings(training):
         ({"flat": (100_000,), "statistics": (512,), "long": (4000,)}, "statistics"),
         ({"first": (300,), "second": (300,)}, ""),
         ({"points": (50_000, 3), "weights": (50_000,)}, ""),
+        ({"conv": (64, 64, 3, 3), "0": (576,), "1": (576,), "other": (999,)}, "0 1"),
+        ({"w": (300, 200), "layers.var": (12, 64), "nu": (12, 64)}, "layers.var"),
         ({"w": (100_000,), "bn.running_var": (1000,), "bn.running_mean": (1000,)}, "bn.running_var"),
     ],
 )
@@ -114,7 +132,15 @@ def test_a_budget_that_cannot_hold_the_small_arrays_is_reported_with_remedies_th
 
 def test_python_numbers_are_exact_and_cost_the_arrays_nothing():
     w = 30 * draw(5000)
-    tree = {"w": w, "betas": (0.9, 0.999), "mixed": [2**62 + 1, 0.5], "limits": [1e30, -3], "epoch": 7, "lr": 1e-3}
+    tree = {
+        "w": w,
+        "betas": (0.9, 0.999),
+        "mixed": [2**62 + 1, 0.5],
+        "limits": [1e30, -3],
+        "ids": [2**63 + 1, 1],
+        "epoch": 7,
+        "lr": 1e-3,
+    }
     got = dq.decompress(dq.compress(tree), like=tree)
     assert compare(got.pop("w"), w) < 1.2 * compare(dq.decompress(dq.compress(w)), w)
     assert got == {name: tree[name] for name in got}
@@ -146,6 +172,13 @@ def test_huge_entries_are_exact_and_leave_the_others_their_precision(where, huge
     assert np.array_equal(got[where], field[where])
     usual = compare(dq.decompress(dq.compress(clean, bits, unbiased=unbiased)), clean)
     assert compare(got[ordinary], clean[ordinary]) < 1.2 * usual
+
+
+@pytest.mark.parametrize(("level", "fill"), [(288, -9999), (15, -999), (1000, -32768)])
+def test_the_usual_fill_values_of_measurements_are_exact(level, fill):
+    missing = dq.stream(0, "missing").random((300, 200)) < 0.1
+    got = dq.decompress(dq.compress(np.where(missing, fill, level + 10 * draw((300, 200)))))
+    assert np.array_equal(got == fill, missing)
 
 
 def test_a_mask_of_huge_entries_does_not_ruin_another_array():

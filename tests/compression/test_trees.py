@@ -143,6 +143,8 @@ def test_the_bytes_may_be_an_array_of_uint8():
         ([draw(2)], [draw(2)] * 2, "has more than 1 items"),
         ([draw(2)], {"w": draw(2)}, "type dict, and the data have a list"),
         ([draw(2)], [None], r"like\[0\]: is None, and the data have an array"),
+        ([draw(2), "text"], [draw(2)] * 2, "the data have text"),
+        (None, [draw(2)], "the data have None"),
         (draw(2), np.arange(2), "the data have floats"),
         (np.array([300]), np.zeros(1, np.uint8), "cannot hold"),
     ],

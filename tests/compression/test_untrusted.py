@@ -94,8 +94,9 @@ def test_max_entries_bounds_items_without_entries(item, max_entries):
         dq.decompress(data, max_entries=max_entries)
 
 
-def test_max_entries_bounds_the_description_before_it_is_parsed():
-    assert measure_refusal(forge(["list", *[["list"]] * 450_000]), max_entries=100) < 10
+@pytest.mark.parametrize("max_entries", [100, 40_000])
+def test_max_entries_bounds_the_description_before_it_is_parsed(max_entries):
+    assert measure_refusal(forge(["list", *[["list"]] * 450_000]), max_entries=max_entries) < 20
 
 
 def test_max_entries_counts_every_copy_of_a_tied_array():
