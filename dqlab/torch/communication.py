@@ -8,13 +8,16 @@ from collections.abc import Callable
 from typing import Any
 
 import cloudpickle
+import numpy as np
 
 from .. import _checks
 from ..quantizers import EntropyCoded
+from .buckets import Bucket, convert_buffer, count_coordinates, read_buffer
+from .features import warn_of_missing
 from .frames import frame_for
 from .link import Link
 from .memory import ErrorMemory
-from .model import LossScale, Model, find_model, is_in_backward
+from .model import LossScale, Model, call_after_backward, find_model
 from .options import (
     Options,
     bind_quantizer,
@@ -25,7 +28,8 @@ from .options import (
     import_torch,
     try_out,
 )
-from .reducer import Bucket, Job, Reducer, convert_buffer, define_future, has_spare_core, limit_cores
+from .reducer import Job, Reducer, define_future, has_spare_core, limit_cores
+from .scales import compile_scaling
 
 MOST_GATHERING = 3  # workers, for the recommended codec: up to here gathering sends at most two messages
 
@@ -65,7 +69,8 @@ def hook(
         "gather", and "shards" for the recommended codec on more than 3 workers.
     granularity : {"parameter", "bucket"}, optional
         What is quantized as one vector. The default is "bucket" for `EntropyCoded`, which divides the bits itself, and
-        "parameter" for all others.
+        "parameter" for all others. In a bucket, every parameter is first divided by a scale of its own, which costs one
+        byte per message. So a layer with small gradients is sent as precisely as one with large gradients.
     warmup : int
         The number of first steps without compression.
     overlap : bool, optional
@@ -112,7 +117,10 @@ def hook(
         raise TypeError(f"process_group: expected a process group that this rank belongs to, got {process_group!r}")
     if _checks.integer(seed, "seed", 0) >> 512:
         raise ValueError("seed: expected at most 512 bits")
+    warn_of_missing()
     try_out(make)
+    if granularity == "bucket":
+        compile_scaling(np.float32)
     return Hook(make, feedback, int(seed), process_group, settings, grad_scaler)
 
 
@@ -132,7 +140,7 @@ class Hook:
     steps : int
         The number of steps so far.
     bits : int
-        The bits of the messages that this worker has given to the network.
+        The bits of the messages that this worker has given to the network, with the scales of the parameters.
     bytes : int
         The same with framing and padding. With shards, these are the bytes that leave the worker. With gathering, a
         ring passes them on, so that K - 1 times as many leave it. The warm-up counts its gradients once.
@@ -160,7 +168,7 @@ class Hook:
 
     def __call__(self, state, bucket, *shard):  # type: ignore[no-untyped-def]  # PyTorch takes only its own annotations
         """Send a bucket of gradients; returns a future of their mean."""
-        buffer = check_bucket(bucket)
+        buffer = read_buffer(bucket)
         parameters = bucket.parameters()
         if self._model is not None and self._model.is_gone():  # the network was wrapped again
             self._model = self._reducer = None
@@ -171,11 +179,12 @@ class Hook:
         future = define_future()(devices=[buffer.device] if buffer.is_cuda else None)
         future.finish = functools.partial(self._finish, reducer)
         numbers = tuple(self._memory.find_number(reducer.model.find_name(p)) for p in parameters)
-        reducer.start(self._average(reducer, Bucket(bucket.index(), buffer, parameters, numbers), future))
-        if bucket.is_last() or not (reducer.model.is_regular() and is_in_backward()):
+        gradients = Bucket(bucket.index(), buffer, parameters, numbers)
+        reducer.start(self._average(reducer, gradients, functools.partial(future.set_result, bucket.buffer())))
+        if bucket.is_last() or not reducer.model.can_defer():
             future.finish()
         else:  # a wrapper may give the last bucket to another hook
-            import_torch().autograd.Variable._execution_engine.queue_callback(future.finish)
+            call_after_backward(future.finish)
         return future
 
     def _finish(self, reducer: Reducer) -> None:
@@ -189,12 +198,12 @@ class Hook:
             self._memory.follow_scale(self._scale.read())
         self.steps += 1
 
-    def _average(self, reducer: Reducer, bucket: Bucket, future: Any) -> Job:
+    def _average(self, reducer: Reducer, bucket: Bucket, deliver: Callable[[], None]) -> Job:
         if self.steps <= self._options.warmup:
             yield from reducer.average_exactly(bucket)
         else:
             yield from reducer.average(bucket, self._memory if self.error_feedback else None, self.steps - 1)
-        future.set_result(bucket.buffer)
+        deliver()
 
     def _connect(self, state: Any, parameters: list[Any], buffer: Any) -> Reducer:
         """Find the model, compile, and compare settings with the other workers."""
@@ -228,11 +237,16 @@ class Hook:
 
     def _prepare_frames(self, parameters: list[Any], buffer: Any) -> str:
         """Build the quantizers and compile the largest; returns their description."""
-        sizes = [p.numel() for p in parameters] if self._options.granularity == "parameter" else [buffer.numel()]
+        dtype = convert_buffer(buffer[:0]).dtype.type
+        if self._options.granularity == "parameter":
+            sizes = {count_coordinates(parameter) for parameter in parameters}
+        else:
+            sizes = {buffer.numel()}
+            compile_scaling(dtype)
         with limit_cores():
-            frames = [self._frame(size) for size in sorted(set(sizes) - {0}, reverse=True)]
+            frames = [self._frame(size) for size in sorted(sizes - {0}, reverse=True)]
             for frame in frames[:1] + frames[1:][-1:]:
-                compile_frame(frame, convert_buffer(buffer[:0]).dtype.type)
+                compile_frame(frame, dtype)
         return re.sub(r" at 0x\w+", "", ", ".join(repr(frame.quantizer) for frame in frames))
 
     def _find_rank(self) -> int:
@@ -287,17 +301,6 @@ class Hook:
 
 def choose_exchange(workers: int) -> str:
     return "gather" if workers <= MOST_GATHERING else "shards"
-
-
-def check_bucket(bucket: Any) -> Any:
-    """The flat gradients of a bucket, if the hook can send them."""
-    if not hasattr(bucket, "buffer"):
-        raise TypeError("hook: FSDP is not supported; the hook is for torch.nn.parallel.DistributedDataParallel")
-    buffer = bucket.buffer()
-    if buffer.is_sparse or not buffer.is_floating_point():
-        kind = "sparse" if buffer.is_sparse else buffer.dtype
-        raise TypeError(f"hook: expected dense gradients of real numbers, got {kind}; an embedding takes sparse=False")
-    return buffer
 
 
 def check_worker(state: dict[str, Any], worker: int) -> None:

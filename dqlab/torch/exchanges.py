@@ -13,8 +13,25 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from .link import Link, Piece, collect
+from .scales import Segments, find_largest_exponents
 
 RUN = 512  # neighbours that stay in one shard, so that the codec still finds blocks of similar size
+
+
+class Head(NamedTuple):
+    """What a worker sends before its frames. Each field has the same length in all workers, and may be empty."""
+
+    absences: bytes  # the bits of `Model.list_absences`
+    exponents: bytes  # of the parameters' scales
+
+    def to_bytes(self) -> bytes:
+        return self.absences + self.exponents
+
+    def split(self, message: bytes) -> tuple[Head, bytes]:
+        """The head and the frames of any worker's message."""
+        middle = len(self.absences)
+        end = middle + len(self.exponents)
+        return Head(message[:middle], message[middle:end]), message[end:]
 
 
 class Task(NamedTuple):
@@ -22,81 +39,119 @@ class Task(NamedTuple):
 
     u: np.ndarray
     shards: list[list[Piece]]  # the pieces that every worker adds up; a single list for gathering
-    head: bytes  # goes before this worker's frames
+    segments: Segments | None  # None if the parameters need no scales
+    head: Head
     step: int
     feedback: bool
     total: np.ndarray  # where the sum goes; without feedback it may be `u`
-    left: np.ndarray  # where the errors go
-    q: np.ndarray  # room for a decoded message
+    errors: np.ndarray  # where the errors go
+    scratch: np.ndarray  # room for a scaled or a decoded vector
+
+    def encode(self, link: Link, shard: int, u: np.ndarray, exponents: bytes) -> tuple[bytes, int]:
+        """The frames of one shard of `u`, and their bits."""
+        pieces = self.shards[shard]
+        if self.segments is not None:
+            self.segments.divide(u, cover(pieces), exponents, self.scratch)
+            u = self.scratch
+        return link.write(pieces, u, self.step)
+
+    def decode(self, link: Link, shard: int, sender: int, frames: bytes, exponents: bytes, out: np.ndarray) -> None:
+        """Decode a sender's frames into one shard of `out`."""
+        pieces = self.shards[shard]
+        link.read(pieces, frames, sender, self.step, out)
+        if self.segments is not None:
+            self.segments.multiply(out, cover(pieces), exponents)
 
 
-Exchange = Generator[None, None, list[bytes]]  # returns the heads of all workers
+Exchange = Generator[None, None, list[Head]]  # returns the heads of all workers
 Submit = Callable[[Callable[[], Any]], Callable[[], Any]]  # starts a job, and returns what waits for its result
 
 
 def gather(link: Link, task: Task, submit: Submit) -> Exchange:
     """Every worker sends its message to all others, and decodes all of them."""
-    u, (pieces,), head, step, feedback, total, left, q = task
-    encoded = submit(lambda: link.write(pieces, u, step))
+    encoded = submit(lambda: task.encode(link, 0, task.u, task.head.exponents))
     yield
     frames, bits = encoded()
-    data, link.bits = head + frames, link.bits + bits
-    if any(piece.frame.varies for piece in pieces):
+    link.bits += bits + 8 * len(task.head.exponents)
+    data = task.head.to_bytes() + frames
+    if any(piece.frame.varies for piece in task.shards[0]):
         lengths = collect(*link.start_gather(len(data).to_bytes(8, "little")))
         data = data.ljust(max(int.from_bytes(length, "little") for length in lengths), b"\0")
     pending = link.start_gather(data)
     yield
-    link.read(pieces, data, len(head), link.worker, step, left)  # while the other messages are on their way
-    messages = collect(*pending)
-    order = [1, 0, *range(2, link.workers)] if link.worker == 0 and link.workers > 1 else range(link.workers)
-    for k in order:  # the first two terms commute, so another worker's message can be decoded straight into the sum
-        if k != link.worker:
-            link.read(pieces, messages[k], len(head), k, step, total if k == order[0] else q)
-        if k != order[0]:
-            total += left if k == link.worker else q
+    own = task.errors
+    task.decode(link, 0, link.worker, frames, task.head.exponents, own)  # while the other messages are on their way
+    messages = [task.head.split(message) for message in collect(*pending)]
+    add_messages(link, task, messages, own)
+    if task.feedback:
+        np.subtract(task.u, own, out=task.errors)
+    return [head for head, _ in messages]
+
+
+def add_messages(link: Link, task: Task, messages: list[tuple[Head, bytes]], own: np.ndarray) -> None:
+    """Add up all workers' messages with the same rounding in every worker. This worker's is decoded already."""
     if link.workers == 1:
-        total[:] = left
-    if feedback:
-        np.subtract(u, left, out=left)
-    return [message[: len(head)] for message in messages]
+        task.total[:] = own
+        return
+    # The first two terms commute, so another worker's message can be decoded straight into the sum.
+    first = 1 if link.worker == 0 else 0
+    head, frames = messages[first]
+    task.decode(link, 0, first, frames, head.exponents, task.total)
+    for sender, (head, frames) in enumerate(messages):
+        if sender == link.worker:
+            np.add(task.total, own, out=task.total)
+        elif sender != first:
+            task.decode(link, 0, sender, frames, head.exponents, task.scratch)
+            np.add(task.total, task.scratch, out=task.total)
 
 
 def add_in_shards(link: Link, task: Task, submit: Submit) -> Exchange:
     """Every worker adds up one shard, quantizes the sum, and sends it to all others.
 
-    A worker's own share of its shard enters the sum exactly. So in that shard its memory is free for the error of the
+    A worker's own part of its shard enters the sum exactly. So in that shard its memory is free for the error of the
     second rounding, and the errors still belong to parameters, however a later step cuts them into shards.
     """
-    u, shards, head, step, feedback, total, left, q = task
-    me, others = link.worker, [k for k in range(link.workers) if k != link.worker]
-    encoded = submit(lambda: {k: link.write(shards[k], u, step) for k in others})
+    me = link.worker
+    others = [k for k in range(link.workers) if k != me]
+    own = cover(task.shards[me])
+    head = task.head.to_bytes()
+
+    encoded = submit(lambda: {k: task.encode(link, k, task.u, task.head.exponents) for k in others})
     yield
     written = encoded()
-    link.bits += sum(bits for _, bits in written.values())
+    link.bits += sum(bits + 8 * len(task.head.exponents) for _, bits in written.values())
     parts = [b"" if k == me else head + written[k][0] for k in range(link.workers)]
-    pending = link.start_all_to_all(parts, count_bytes([shards[me]] * link.workers, shards, me, len(head)))
+    sizes = count_bytes([task.shards[me]] * link.workers, task.shards, me, len(head))
+    pending = link.start_all_to_all(parts, sizes)
     yield
-    own = cover(shards[me])
-    messages, left[own] = collect(*pending), u[own]
+
+    messages = collect(*pending)
+    heads = [task.head]
+    shard_sum = task.errors
+    shard_sum[own] = task.u[own]
     for k in others:
-        link.read(shards[me], messages[k], len(head), k, step, q)
-        left[own] += q[own]
-    frames, bits = link.write(shards[me], left, step)
+        its_head, frames = task.head.split(messages[k])
+        heads.append(its_head)
+        task.decode(link, me, k, frames, its_head.exponents, task.scratch)
+        shard_sum[own] += task.scratch[own]
+    exponents = find_largest_exponents([one.exponents for one in heads])  # all have all heads, so these are not sent
+    frames, bits = task.encode(link, me, shard_sum, exponents)
     link.bits += bits * len(others)
-    pending = link.start_all_to_all(
-        [b"" if k == me else frames for k in range(link.workers)], count_bytes(shards, shards, me, 0)
-    )
+    parts = [b"" if k == me else frames for k in range(link.workers)]
+    pending = link.start_all_to_all(parts, count_bytes(task.shards, task.shards, me, 0))
     yield
-    link.read(shards[me], frames, 0, me, step, total)
-    if feedback:
-        left[own] -= total[own]
+
+    task.decode(link, me, me, frames, exponents, task.total)
+    if task.feedback:
+        np.subtract(shard_sum[own], task.total[own], out=task.errors[own])
         for k in others:
-            link.read(shards[k], parts[k], len(head), me, step, q)
-            np.subtract(u[cover(shards[k])], q[cover(shards[k])], out=left[cover(shards[k])])
+            where = cover(task.shards[k])
+            task.decode(link, k, me, written[k][0], task.head.exponents, task.scratch)
+            np.subtract(task.u[where], task.scratch[where], out=task.errors[where])
     sums = collect(*pending)
     for k in others:
-        link.read(shards[k], sums[k], 0, k, step, total)
-    return [head, *(messages[k][: len(head)] for k in others)]
+        task.decode(link, k, k, sums[k], exponents, task.total)
+    return heads
 
 
 def cover(pieces: list[Piece]) -> slice:

@@ -72,8 +72,9 @@ class Link:
             frames.append(piece.frame.write(u[piece.where], private, self.find_key(piece, self.worker, step)))
         return b"".join(data for data, _ in frames), sum(bits for _, bits in frames)
 
-    def read(self, pieces: list[Piece], data: bytes, start: int, sender: int, step: int, out: np.ndarray) -> None:
-        """Decode the frames that begin at byte `start` into their pieces of `out`."""
+    def read(self, pieces: list[Piece], data: bytes, sender: int, step: int, out: np.ndarray) -> None:
+        """Decode consecutive frames into their pieces of `out`."""
+        start = 0
         for piece in pieces:
             shared = self.find_key(piece, sender, step)
             _, start = piece.frame.read(data, start, out.dtype.type, shared, out=out[piece.where])

@@ -2,11 +2,17 @@
 
 from __future__ import annotations
 
-from typing import Any
+import math
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
 from .options import import_torch
+from .scales import measure_magnitude, track_magnitude
+
+if TYPE_CHECKING:
+    from torch import Tensor
 
 
 class ErrorMemory:
@@ -21,6 +27,8 @@ class ErrorMemory:
         self.numbers: dict[str, int] = {}
         self.errors: dict[int, np.ndarray] = {}
         self.pending: dict[int, np.ndarray] = {}
+        self.magnitudes: dict[int, float] = {}  # of the parameters that share a vector with others: see `scales`
+        self.pending_magnitudes: dict[int, float] = {}
         self.overflowed = False
         self.scale: float | None = None
 
@@ -37,16 +45,27 @@ class ErrorMemory:
         else:
             np.add(u, errors, out=out)
 
+    def propose_magnitude(self, number: int, gradient: np.ndarray, corrected: np.ndarray) -> float:
+        """A parameter's magnitude in this step. It is stored only with the step's errors."""
+        previous = self.magnitudes.get(number, math.inf)
+        return track_magnitude(previous, measure_magnitude(gradient), measure_magnitude(corrected))
+
     def close_step(self) -> None:
-        for number, left in () if self.overflowed else self.pending.items():  # views of memory that is used again
-            if number not in self.errors:
-                self.errors[number] = np.empty_like(left)
-            self.errors[number][:] = left
-        self.pending, self.overflowed = {}, False
+        if not self.overflowed:
+            self.magnitudes |= self.pending_magnitudes
+            for number, errors in self.pending.items():  # views of memory that is used again
+                if number not in self.errors:
+                    self.errors[number] = np.empty_like(errors)
+                self.errors[number][:] = errors
+        self.pending = {}
+        self.pending_magnitudes = {}
+        self.overflowed = False
 
     def follow_scale(self, scale: float) -> None:
         if self.scale and scale != self.scale:
-            self.errors = {number: errors * (scale / self.scale) for number, errors in self.errors.items()}
+            factor = scale / self.scale
+            self.errors = {number: errors * factor for number, errors in self.errors.items()}
+            self.magnitudes = {number: magnitude * factor for number, magnitude in self.magnitudes.items()}
         self.scale = scale
 
     def check_names(self, names: Any) -> None:
@@ -55,15 +74,27 @@ class ErrorMemory:
             raise ValueError(f"state: has errors for {lost[0]}, which this model does not train: of another model")
 
     def export(self) -> tuple[Any, ...]:
-        """Names in the order of their numbers, (number, errors) pairs, and the loss scale."""
-        errors = self.errors if self.overflowed else self.errors | self.pending
-        tensors = tuple((number, import_torch().from_numpy(left.copy())) for number, left in errors.items())
-        return tuple(self.numbers), tensors, self.scale
+        """Names in the order of their numbers, (number, errors) pairs, the loss scale, and (number, magnitude) pairs."""
+        errors = self.errors
+        magnitudes = self.magnitudes
+        if not self.overflowed:
+            errors = errors | self.pending
+            magnitudes = magnitudes | self.pending_magnitudes
+        tensors = tuple((number, import_torch().from_numpy(array.copy())) for number, array in errors.items())
+        return tuple(self.numbers), tensors, self.scale, tuple(magnitudes.items())
 
     @classmethod
-    def restore(cls, names: Any, tensors: Any, scale: float | None) -> ErrorMemory:
-        """The inverse of `export`."""
+    def restore(
+        cls,
+        names: Iterable[str],
+        tensors: Iterable[tuple[int, Tensor]],
+        scale: float | None,
+        magnitudes: Iterable[tuple[int, float]] = (),
+    ) -> ErrorMemory:
+        """The inverse of `export`. Earlier releases stored no magnitudes."""
         memory = cls()
-        memory.numbers, memory.scale = {name: number for number, name in enumerate(names)}, scale
-        memory.errors = {number: left.cpu().numpy().copy() for number, left in tensors}
+        memory.numbers = {name: number for number, name in enumerate(names)}
+        memory.errors = {number: tensor.cpu().numpy().copy() for number, tensor in tensors}
+        memory.scale = scale
+        memory.magnitudes = dict(magnitudes)
         return memory

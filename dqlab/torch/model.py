@@ -2,7 +2,7 @@
 
 A hook is given a bucket only. The names of parameters, the process group, and whether parameters may go unused are
 attributes of the ``DistributedDataParallel`` module, so the hook looks for that object once, among those that Python's
-garbage collector tracks.
+garbage collector tracks. Every use of PyTorch's private names is in this file, and `features` lists them.
 """
 
 from __future__ import annotations
@@ -10,9 +10,14 @@ from __future__ import annotations
 import functools
 import gc
 import weakref
-from typing import Any
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
 
+from . import features
 from .options import import_torch
+
+if TYPE_CHECKING:
+    from torch.nn.parallel import DistributedDataParallel
 
 
 def find_instances(cls: type) -> list[Any]:
@@ -28,9 +33,16 @@ def find_instances(cls: type) -> list[Any]:
 def find_model(hook: Any, parameter: Any) -> Any:
     """The ``DistributedDataParallel`` that a parameter belongs to, or None; of several, the one that has the hook."""
     models = find_instances(import_torch().nn.parallel.DistributedDataParallel)
-    owners = [m for m in models if hasattr(m, "reducer") and any(parameter is p for p in m.parameters())]
-    hooked = [m for m in owners if any(hook is pair[0] for pair in getattr(m, "_comm_hooks", ()))]
-    return next(iter(hooked or owners), None)
+    wrappers = [model for model in models if is_built(model) and any(parameter is p for p in model.parameters())]
+    if features.has("wrappers"):
+        hooked = [model for model in wrappers if any(hook is registered for registered, _ in model._comm_hooks)]
+        wrappers = hooked or wrappers
+    return next(iter(wrappers), None)
+
+
+def is_built(model: DistributedDataParallel) -> bool:
+    """False for a wrapper whose constructor has failed, which a traceback may keep alive."""
+    return hasattr(model, "reducer" if features.has("wrappers") else "module")
 
 
 def find_scaler() -> Any:
@@ -49,11 +61,19 @@ def find_scaler() -> Any:
 
 
 def list_scalers() -> list[Any]:
-    return [s for s in find_instances(import_torch().amp.GradScaler) if getattr(s, "_scale", None) is not None]
+    """The scalers that have scaled a loss, or all enabled ones if PyTorch does not tell."""
+    scalers = find_instances(import_torch().amp.GradScaler)
+    if features.has("scalers"):
+        return [scaler for scaler in scalers if getattr(scaler, "_scale", None) is not None]  # absent if disabled
+    return [scaler for scaler in scalers if scaler.is_enabled()]
 
 
 def is_in_backward() -> bool:
     return bool(import_torch()._C._current_graph_task_id() >= 0)
+
+
+def call_after_backward(callback: Callable[[], None]) -> None:
+    import_torch().autograd.Variable._execution_engine.queue_callback(callback)
 
 
 class LossScale:
@@ -79,16 +99,18 @@ class Model:
     def __init__(self, module: Any) -> None:
         self.module = weakref.ref(module) if module is not None else lambda: None
         named = [] if module is None else module.module.named_parameters()
-        self.names = {p: name.replace("_orig_mod.", "") for name, p in named}
+        self.names = {p: name.replace(features.COMPILED_PREFIX, "") for name, p in named}
         self.may_leave_unused = module is not None and (module.find_unused_parameters or module.static_graph)
         self.used: set[str] = set()
         self.watched: set[str] = set()
 
-    def is_regular(self) -> bool:
+    def can_defer(self) -> bool:
         """Whether every worker gets every bucket within a backward pass, so that their work may be put off."""
         module = self.module()
-        joining = getattr(getattr(module, "_join_config", None), "enable", False)
-        return module is not None and not joining and not getattr(module, "skip_all_reduce_unused_params", False)
+        if module is None or not features.has("overlap"):
+            return False
+        skips_buckets = getattr(module, "skip_all_reduce_unused_params", False)  # an option from PyTorch 2.8 on
+        return is_in_backward() and not module._join_config.enable and not skips_buckets
 
     def is_gone(self) -> bool:
         return isinstance(self.module, weakref.ref) and self.module() is None
@@ -104,7 +126,8 @@ class Model:
 
         Empty if neither can happen.
         """
-        counts_active = not getattr(self.module(), "_divide_by_initial_world_size", True)
+        counts_all = getattr(self.module(), "_divide_by_initial_world_size", True)  # only join() sets it
+        counts_active = features.has("join") and not counts_all
         if not (counts_active or self.may_leave_unused):
             return []
         joined = counts_active and not is_in_backward()

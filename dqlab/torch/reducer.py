@@ -4,39 +4,25 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import itertools
 import os
 from collections.abc import Callable, Generator
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, NamedTuple
+from typing import Any
 
 import numpy as np
 from joblib import cpu_count
 
 from .._jit.cores import one_core
-from .exchanges import Task, add_in_shards, cut_shards, gather, interleave
+from .buckets import Bucket, Layout, Range, convert_buffer, plan_layout
+from .exchanges import Head, Task, add_in_shards, gather, interleave
 from .frames import Frame
 from .link import Link
 from .memory import ErrorMemory
 from .model import Model
 from .options import Options, import_torch
+from .scales import encode_exponents, measure_magnitude
 
-PRECISIONS = ("torch.float32", "torch.float64")  # gradients of half precision are compressed as float32
 Job = Generator[None, None, None]
-Range = tuple[slice, int]  # where a parameter lies in its bucket, and its number
-
-
-class Bucket(NamedTuple):
-    position: int
-    buffer: Any
-    parameters: list[Any]
-    numbers: tuple[int, ...]
-
-
-def convert_buffer(buffer: Any) -> np.ndarray:
-    """A bucket as an array; the same memory where that is possible."""
-    values = buffer.detach().cpu()
-    return np.asarray((values if str(values.dtype) in PRECISIONS else values.float()).numpy())
 
 
 def has_spare_core(link: Link) -> bool:
@@ -59,7 +45,7 @@ class Reducer:
         self.rooms: dict[int, np.ndarray] = {}
         self.encoding: list[Job] = []
         self.sending: list[Job] = []
-        self.cut = functools.cache(functools.partial(cut_bucket, link.workers, options, build_frame))
+        self.plan = functools.cache(functools.partial(plan_layout, link.workers, options, build_frame))
 
     def start(self, job: Job) -> None:
         """Send what has been encoded, and start a job."""
@@ -88,7 +74,7 @@ class Reducer:
 
     def average_exactly(self, bucket: Bucket) -> Job:
         """The mean without compression."""
-        self.cut(tuple(p.numel() for p in bucket.parameters), bucket.numbers)  # a wrong size shall not wait for later
+        self.plan(bucket.sizes, bucket.numbers)  # a wrong size shall not wait for later
         link, buffer, absences = self.link, bucket.buffer, self.model.list_absences(bucket.parameters)
         yield
         joined = link.torch.tensor([float(any(absences[:1]))], device=link.device)
@@ -109,28 +95,54 @@ class Reducer:
 
     def average(self, bucket: Bucket, memory: ErrorMemory | None, step: int) -> Job:
         """The mean of the decoded gradients. `memory` is None without error feedback."""
-        ranges, shards = self.cut(tuple(p.numel() for p in bucket.parameters), bucket.numbers)
-        u = values = convert_buffer(bucket.buffer)
-        corrected, left, q, total, spare = self.reserve(bucket.position, values)
-        head = np.packbits(np.array(self.model.list_absences(bucket.parameters), bool)).tobytes()
+        layout = self.plan(bucket.sizes, bucket.numbers)
+        count = len(layout.shards)
+        values = convert_buffer(bucket.buffer)
+        corrected, errors, scratch, total, interleaved = self.reserve(bucket.position, values)
+
+        u = values
         if memory is not None:
             u = corrected
-            for where, number in ranges:
+            for where, number in layout.ranges:
                 memory.add_errors(number, values[where], u[where])
-        mixed = len(shards) > 1 and self.options.granularity == "bucket"
-        u, total = interleave(u, len(shards), spare) if mixed else u, total if mixed or head else values
-        task = Task(u, shards, head, step, memory is not None, total, left, q)
-        heads = yield from (add_in_shards if len(shards) > 1 else gather)(self.link, task, self.submit)
-        if mixed:
-            total = interleave(total, len(shards), q if head else values, inverse=True)
-            left = left if memory is None else interleave(left, len(shards), corrected, inverse=True)
-        used = divide_sum(total, heads, ranges, values)
+        magnitudes = measure_parameters(layout, values, u, memory)
+        absences = np.packbits(np.array(self.model.list_absences(bucket.parameters), bool)).tobytes()
+        head = Head(absences, encode_exponents(list(magnitudes.values()), layout.gains))
+
+        # The sum may overwrite the gradients unless those of unused parameters have to stay.
+        if layout.interleaved:
+            u = interleave(u, count, interleaved)
+        elif not absences:
+            total = values
+        task = Task(u, layout.shards, layout.segments, head, step, memory is not None, total, errors, scratch)
+        exchange = add_in_shards if count > 1 else gather
+        heads = yield from exchange(self.link, task, self.submit)
+        if layout.interleaved:
+            total = interleave(total, count, scratch if absences else values, inverse=True)
+        if layout.interleaved and memory is not None:
+            errors = interleave(errors, count, corrected, inverse=True)
+
+        used = divide_sum(total, [one.absences for one in heads], layout.ranges, values)
         if values.ctypes.data != bucket.buffer.data_ptr():
             bucket.buffer.copy_(self.link.torch.from_numpy(values))
         if memory is not None:
-            memory.pending |= {number: left[where] for where, number in used}
+            memory.pending |= {number: errors[where] for where, number in used}
+            memory.pending_magnitudes |= {number: magnitudes[number] for _, number in used if number in magnitudes}
             largest = self.link.torch.finfo(bucket.buffer.dtype).max
             memory.overflowed |= not (-largest <= values.min(initial=0) and values.max(initial=0) <= largest)
+
+
+def measure_parameters(
+    layout: Layout, gradient: np.ndarray, corrected: np.ndarray, memory: ErrorMemory | None
+) -> dict[int, float]:
+    """The magnitude of every parameter by its number, if the bucket needs scales."""
+    if layout.segments is None:
+        return {}
+    if memory is None:
+        return {number: measure_magnitude(gradient[where]) for where, number in layout.ranges}
+    return {
+        number: memory.propose_magnitude(number, gradient[where], corrected[where]) for where, number in layout.ranges
+    }
 
 
 @functools.cache
@@ -174,17 +186,3 @@ def resume(jobs: list[Job]) -> list[Job]:
 def call_on_one_core(function: Callable[[], Any]) -> Any:
     with one_core():
         return function()
-
-
-def cut_bucket(
-    workers: int,
-    options: Options,
-    build_frame: Callable[[int], Frame],
-    sizes: tuple[int, ...],
-    numbers: tuple[int, ...],
-) -> tuple[list[Range], list[list[Any]]]:
-    """The numbered range of every parameter in a bucket, and the pieces of every shard."""
-    ends = [0, *itertools.accumulate(sizes)]
-    ranges = [(slice(a, b), number) for a, b, number in zip(ends, ends[1:], numbers, strict=False)]
-    vectors = ranges if options.granularity == "parameter" else [(slice(0, ends[-1]), numbers[0])]
-    return ranges, cut_shards(vectors, workers if options.exchange == "shards" else 1, build_frame)
