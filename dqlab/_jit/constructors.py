@@ -23,18 +23,21 @@ VARIADIC = (inspect.Parameter.VAR_POSITIONAL, inspect.Parameter.VAR_KEYWORD)
 
 
 def enforce_constructor(cls: type) -> None:
-    """Replace the unchecked ways to make an instance of `cls`, unless its author has replaced them."""
-    if is_generated(cls, "_make"):
-        setattr(cls, "_make", classmethod(_make))  # noqa: B010  (mypy knows no such attribute)
-    for name in ("_replace", "__replace__"):
-        if is_generated(cls, name):
-            setattr(cls, name, _replace)
+    """Make every new instance of `cls` pass through its constructor."""
+    override(cls, {"_make": classmethod(_make), "_replace": _replace, "__replace__": _replace})
 
 
-def is_generated(cls: type, name: str) -> bool:
-    """Whether a method is the one that `collections.namedtuple` wrote."""
-    owner = next((base for base in cls.__mro__ if name in vars(base)), None)
-    return owner is not None and "_fields" in vars(owner)
+def prefer_constructor(cls: type) -> None:
+    """Make `_replace` call the constructor, unless a computed field is set on purpose, such as a problem's `mu`."""
+    override(cls, {"_replace": _replace_or_override, "__replace__": _replace_or_override})
+
+
+def override(cls: type, methods: dict[str, object]) -> None:
+    """Set those methods that `collections.namedtuple` wrote; the author's own stay."""
+    for name, method in methods.items():
+        owner = next((base for base in cls.__mro__ if name in vars(base)), object)
+        if "_fields" in vars(owner):
+            setattr(cls, name, method)
 
 
 def replace_unchecked(instance: Any, **changes: object) -> Any:
@@ -59,6 +62,24 @@ def _replace(self: Any, /, **changes: object) -> Any:
     rebuilt = construct(cls, arguments)
     check_computed(rebuilt, {name: value for name, value in changes.items() if name not in sources})
     return rebuilt
+
+
+def _replace_or_override(self: Any, /, **changes: object) -> Any:
+    """Return a copy with some fields changed; the constructor makes it if all of them are its parameters."""
+    cls = type(self)
+    are_parameters = changes.keys() <= {parameter.name for parameter in list_parameters(cls)}
+    if are_parameters and needs_constructor(cls) and is_reproducible(self):
+        return _replace(self, **changes)
+    return replace_unchecked(self, **changes)
+
+
+def is_reproducible(instance: object) -> bool:
+    """Whether the constructor makes this very instance again: not if it lost an argument, or a field was overridden."""
+    cls = type(instance)
+    try:
+        return are_equal(construct(cls, read_arguments(instance, find_sources(cls))), instance)
+    except (TypeError, ValueError):
+        return False
 
 
 def _make(cls: Any, iterable: Iterable[object]) -> Any:

@@ -90,11 +90,15 @@ class DecentralisedQuadratics(Smooth, _Fields):
         minimum = float((offsets + 0.5 * (curvatures * (means - minimiser) ** 2).sum(axis=1)).mean())
         node_noise = (curvatures**2 * spreads).sum(axis=1)
         noise = float(node_noise.max()) if noise is None else _checks.positive(noise, "noise", zero=True)
-        centre = np.empty(0) if centre is None else _checks.vector(centre, "centre", minimiser.size).astype(np.float64)
+        has_no_centre = centre is None or np.shape(centre) == (0,)  # the field holds an empty array in place of None
+        centre = np.empty(0) if has_no_centre else _checks.vector(centre, "centre", minimiser.size).astype(np.float64)
         ends = float(curvatures.max()), float(curvatures.min())
         return super().__new__(
             cls, curvatures, centres, means, offsets, mean_curvatures, minimiser, minimum, *ends, noise, centre
         )
+
+    def _list_stale(self, changed: set[str]) -> tuple[str, ...]:
+        return ("noise",) if changed & {"curvatures", "centres"} else ()
 
     @classmethod
     def planted(cls, rng, nodes, dim, samples=10, *, kappa=10.0, spread=0.0, noise=1.0, L=1.0):

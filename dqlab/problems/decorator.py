@@ -10,6 +10,7 @@ import numpy as np
 
 from .._jit._arrays import copy_to
 from .._jit._generic import Verb, given_name, jit, plain
+from .._jit.constructors import prefer_constructor
 from ..streams import key
 from .callbacks import call_scalar, call_vector
 from .decentralised import (
@@ -63,6 +64,9 @@ def problem(cls: type | None = None, *, compiled: bool = True) -> Any:
     Compiled methods see only the fields of `self`. To call another method, write ``dq.problems.value(self, x)``
     instead of ``self.value(x)``.
 
+    If the class defines ``__new__`` and stores its arguments, ``_replace`` of these calls it again. Any other field is
+    replaced without a check, so that you can run a method with a wrong `mu`, for example.
+
     Examples
     --------
     >>> from typing import NamedTuple
@@ -95,6 +99,7 @@ def problem(cls: type | None = None, *, compiled: bool = True) -> Any:
     for verb, function in kernels.items():
         verb.register(cls, compiled)(function)
     _add_attributes(cls, count)
+    prefer_constructor(cls)
     return cls
 
 

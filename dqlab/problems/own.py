@@ -2,6 +2,7 @@
 
 import inspect
 
+from .._jit.constructors import prefer_constructor
 from .batches import batch_gradient, batch_loss
 from .decentralised import sample_gradient, sample_gradients, worker_gradient, worker_value, workers
 from .rows import loss, slope
@@ -22,6 +23,7 @@ def problem(cls):
             verb.register(cls)(method)
     if hasattr(cls, "nodes"):
         workers.register(cls)(cls.nodes.fget if isinstance(cls.nodes, property) else _nodes)
+    prefer_constructor(cls)
     return cls
 
 
