@@ -48,7 +48,7 @@ class Report(NamedTuple):
     measured : tuple of str
         Observations beyond the contracts.
     domain : str
-        The inputs that a quantizer was found to take.
+        The inputs that a quantizer of your own was found to take.
     """
 
     subject: str
@@ -97,6 +97,7 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
     `contraction`. Either variance, or ``unbiased = True``, also declares that it has no bias. `check` searches the
     domain for a counterexample; if the domain is unbounded, absolute bounds refer to the ball of radius
     `dynamic_range`. Means are estimated from 2000 draws, so a bound that is only slightly too small may pass.
+    For the library's own classes, the report lists these contracts only if something is broken.
 
     To find information that a method uses without sending it, `check` runs 20 steps twice in plain Python. In the
     second run the workers' gradients and losses are scaled and shifted, but the server receives the messages of the
@@ -115,7 +116,7 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
     --------
     >>> import dqlab as dq
     >>> dq.testing.check(dq.quantizers.ScaledSign(dim=5))
-    ScaledSign(dim=5): 10 of 10 contracts hold
+    ScaledSign(dim=5): 7 of 7 contracts hold
       holds   Its arrays are whole: finite, one number a coordinate, and the input is unchanged.
       holds   Messages are exact: what is unpacked are the codes, and every bit is counted.
       holds   The receiver computes the vector that a simulation uses, to the last bit.
@@ -123,18 +124,13 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
       holds   Float32 goes the same way.
       holds   Equal randomness gives equal codes, and the decoder needs none.
       holds   Damaged messages are refused.
-      holds   No error exceeds its covering_radius.
-      holds   For one key it has no more outputs than its points.
-      holds   The mean squared norm of an output is at most its second_moment_bound.
       seen    37 bits a message, 7.4 a coordinate.
       seen    Biased: the mean of 2000 draws is off by 61% of the vector's length.
-      seen    Its domain is practically unbounded.
     """
     if isinstance(subject, type):
         raise TypeError(f"subject: expected an instance, such as {subject.__name__}(...), got the class")
     if dqq.encode.has(subject) and dqq.decode.has(subject):
-        found = report(subject, QUANTIZERS + declared_bounds.list_contracts(subject), (subject,), (length, mean))
-        return found._replace(domain=declared_bounds.describe_domain(subject)) if found else found
+        return check_quantizer(subject)
     if not (first.has(subject) and step.has(subject)):
         raise TypeError(f"subject: expected a class with @dqlab.quantizer or @dqlab.method, got {subject!r}")
     held = problems.random_spectrum(10.0, stream(0, "problem"), n=6) if problem is None else problem
@@ -145,6 +141,16 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
         raise TypeError("problem: this method samples workers; give a problem that has enough of them")
     subject, _ = resolve_method(subject, held, over, {})
     return report(subject, METHODS, (subject, held, over), (approach,))
+
+
+def check_quantizer(quantizer: Any) -> Report:
+    contracts = QUANTIZERS + declared_bounds.list_contracts(quantizer)
+    found = report(quantizer, contracts, (quantizer,), (length, mean))
+    if not found:
+        return found
+    if type(quantizer).__module__.startswith("dqlab."):  # its documentation states its domain and its bounds
+        return found._replace(verdicts=found.verdicts[: len(QUANTIZERS)])
+    return found._replace(domain=declared_bounds.describe_domain(quantizer))
 
 
 def choose_quantizer(method: Any, problem: Any) -> Any:

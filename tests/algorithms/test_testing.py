@@ -93,7 +93,7 @@ class Elsewhere(NamedTuple):
         return (x - self.stepsize * dq.transmit(wire, t, dq.problems.gradient(problem, x)),)
 
 
-@pytest.mark.filterwarnings("ignore:(invalid value|overflow)", "ignore:quantizer")
+@pytest.mark.filterwarnings("ignore:(invalid value|overflow)", "ignore:quantizer", "ignore:stepsize")
 def test_methods_are_held_to_theirs():
     report = testing.check(algorithms.EF21(0.05))
     assert report and "After 300 steps" in report.measured[0]
