@@ -57,6 +57,19 @@ def plain(text: str) -> str:
     return text
 
 
+def apply(
+    out: Path, grades: list[Grade], answers: Mapping[str, Mapping[str, Fingerprint]]
+) -> tuple[list[Grade], list[str]]:
+    """Merge the table in the folder `out` into the grades, as ``merge`` does, and add lines for all that waits."""
+    path = out / "manual.csv"
+    history = History(out)
+    write_template(path, grades)
+    grades, complaints = merge(path, grades, history, answers)
+    history.store()
+    request_new_marks(path, grades)
+    return grades, complaints
+
+
 def write_template(path: Path | str, grades: list[Grade]) -> None:
     """Write the table, or add the students that are missing in it; existing lines are not changed.
 

@@ -290,7 +290,8 @@ def report(setting, found, results, unclaimed=(), roster=(), due=None, target=No
     """
     grades = [_graded(setting, one, results.get(one.student)) for one in found]
     grades = class_list.complete_grades(setting.autograder, found, grades, roster, due)
-    grades, complaints = _add_marks_by_hand(setting.out, found, results, grades)
+    grades, complaints = by_hand.apply(setting.out, grades, fingerprints.take_all(grades, found, results))
+    grades = [class_list.flag_changed(one) for one in grades]
     complaints += class_list.check_times(found, due)
     if unclaimed:
         names = ", ".join(unclaimed[:20]) + (f" and {len(unclaimed) - 20} more" if len(unclaimed) > 20 else "")
@@ -304,26 +305,6 @@ def report(setting, found, results, unclaimed=(), roster=(), due=None, target=No
     for complaint in complaints:
         print(complaint, file=sys.stderr)
     return grades
-
-
-def _add_marks_by_hand(
-    out: Path, found: list[submissions.Submission], results: dict[str, dict], grades: list[marks.Grade]
-) -> tuple[list[marks.Grade], list[str]]:
-    """The grades with the marks of ``manual.csv`` that are for their answers, and complaints about that table."""
-    by_student = {one.student: one for one in found}
-    answered = {}
-    for one in grades:
-        author = one.partner_of or one.student
-        result = results.get(author, {})
-        written, notebook = result.get("answers", {}), result.get("notebook", [])
-        answered[one.student] = fingerprints.take(one, by_student.get(author), written, notebook)
-    table = out / "manual.csv"
-    past = history.History(out)
-    by_hand.write_template(table, grades)
-    grades, complaints = by_hand.merge(table, grades, past, answered)
-    past.store()
-    by_hand.request_new_marks(table, grades)
-    return [class_list.flag_changed(one) for one in grades], complaints
 
 
 def summary(setting_out, grades):

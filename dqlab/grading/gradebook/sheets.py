@@ -87,7 +87,13 @@ def read(path: Path | str) -> Sheet | None:
     spelling = {normal(name): name for name in layout.columns}
     names = [spelling.get(normal(cell), cell) for cell in header.cells[:width]]
     sheet = Sheet(path, layout, names, [], {})
-    verbatim = {(-1, index): text.strip() for index, text in enumerate(header.verbatim[:width])}
+    return _add_rows(sheet, header, body)
+
+
+def _add_rows(sheet: Sheet, header: records.Record, body: list[records.Record]) -> Sheet:
+    """The sheet with these rows and their students, its ids restored and its other texts kept verbatim."""
+    layout = sheet.layout
+    verbatim = {(-1, index): text.strip() for index, text in enumerate(header.verbatim)}
     ids = [
         index
         for name in ("student_id", *layout.ids, layout.account)

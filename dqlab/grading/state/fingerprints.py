@@ -56,19 +56,24 @@ def describe_tests(tests: Iterable[Mapping[str, float]], reason: str) -> str:
     return f"{points:g} withheld" if reason else f"{points:g}"
 
 
-def take(
+def take_all(
+    grades: Sequence[Grade], found: Sequence[Submission], results: Mapping[str, dict]
+) -> dict[str, dict[str, Fingerprint]]:
+    """The fingerprints of all answers, by student and question. The grades must not have marks by hand yet."""
+    by_student = {one.student: one for one in found}
+    taken = {}
+    for grade in grades:
+        author = grade.partner_of or grade.student
+        result = results.get(author, {})
+        taken[grade.student] = _take(
+            grade, by_student.get(author), result.get("answers", {}), result.get("notebook", [])
+        )
+    return taken
+
+
+def _take(
     grade: Grade, submission: Submission | None, answers: Mapping[str, Sequence[Shown]], notebook: Sequence[Shown]
 ) -> dict[str, Fingerprint]:
-    """The fingerprints of a student's answers, by question.
-
-    Parameters
-    ----------
-    grade : Grade
-        Without marks by hand.
-    submission : Submission or None
-    answers, notebook
-        As ``answers.find`` and ``executed.build_notebook`` give them.
-    """
     beside = {file.path: digest_file(file) for file in submission.beside} if submission else {}
     named = {name: beside[file.path] for name, file in submissions.photographs(submission).items()} if beside else {}
     data = submission.data if submission else None
