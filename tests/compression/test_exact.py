@@ -64,7 +64,7 @@ def test_the_state_of_adam_keeps_its_second_moments_and_settings(training):
 
 
 @pytest.mark.parametrize("name", ["Adagrad", "Adadelta", "Adamax", "RMSprop", "NAdam"])
-def test_a_restored_optimiser_takes_finite_steps(name):
+def test_a_restored_optimiser_takes_short_steps(name):
     torch = pytest.importorskip("torch")
     weight = torch.zeros(100, 100, requires_grad=True)
     optimiser = getattr(torch.optim, name)([weight])
@@ -72,7 +72,7 @@ def test_a_restored_optimiser_takes_finite_steps(name):
     optimiser.step()
     state = optimiser.state_dict()
     with pytest.warns(UserWarning, match="stay exact"):
-        data = dq.compress(state)
+        data = dq.compress(state, exact=lambda name, array: name.endswith(".exp_avg"))
     optimiser.load_state_dict(dq.decompress(data, like=state))
     weight.grad *= 1e-3
     optimiser.step()
