@@ -14,7 +14,7 @@ LISTS = re.compile(r"\s*(stepsizes|multiplier|x0|tune\.[\w.]+)\s*=", re.IGNORECA
 _STRING = r"\"[^\"]*\"|'[^']*'"
 _CODE = re.compile(rf"(?:{_STRING}|[^#])*")  # a line without its comment
 # A value ends with its line or its inline table, or before the next key of that table.
-_VALUE = re.compile(rf"=\s*({_STRING}|\[[^\]]*\]|[^\s={{][^={{}}]*?)\s*(?=$|}}|,\s*[\w.\"-]+\s*=)")
+_VALUE = re.compile(rf"=\s*((?:{_STRING}|\[[^\]]*\])\s*|[^\s={{][^={{}}]*?)(?=$|}}|,\s*[\w.\"-]+\s*=)")
 _GROUPED = r"[+-]?[1-9]\d{{0,2}}(?:{separator}\d{{3}})+(?:{point}\d+)?"
 _GROUPINGS = ((",", r"\."), (r"\.", ","), ("[ ']", "[.,]"))  # thousands separator, decimal mark
 
@@ -34,12 +34,14 @@ def hint(line: str) -> str:
     if not code.partition("=")[2] and re.match(r"[^\W\d]", code):
         return f"expected a key and a value, such as budget = 100000, in: {line}"
     for match in _VALUE.finditer(code):
-        if _is_valid(f"key = {match[1]}"):
+        given = match[1].rstrip()
+        if _is_valid(f"key = {given}"):
             continue
-        readings = list(_read_value(match[1], takes_list=bool(LISTS.match(code))))
+        readings = list(_read_value(given, takes_list=bool(LISTS.match(code))))
         if not readings:
             return ""
-        lines = [code[: match.start(1)] + reading.value + code[match.end(1) :] for reading in readings]
+        start = match.start(1)
+        lines = [code[:start] + reading.value + code[start + len(given) :] for reading in readings]
         reasons = " or ".join(reading.reason for reading in readings)
         return f"expected {reasons}, in: {line}; write: {' or: '.join(lines)}"
     return ""

@@ -50,8 +50,8 @@ def list_corrections(folder, text):
         ("link = { up = 1e6, overlap = True }", [{"up": 1e6, "overlap": True}]),
         ("link = { up = Inf }", [{"up": float("inf")}]),
         ("file = data/own.csv", ["data/own.csv"]),
-        (r'file = "C:\Users\me\new #1.csv"', ["C:/Users/me/new #1.csv"]),
-        (r"file = C:\Users\me\own.csv", ["C:/Users/me/own.csv"]),
+        (r'file = "C:\Uni\me\new #1.csv"', ["C:/Uni/me/new #1.csv"]),
+        (r"file = C:\Uni\me\own.csv", ["C:/Uni/me/own.csv"]),
         (r'file = "\\server\share\own.csv"', ["//server/share/own.csv"]),
         (r'file = "C:\temp\new.csv"', ["C:/temp/new.csv"]),  # valid TOML, with a tab and a line feed
         (r'include = "base\race.toml"', ["base/race.toml"]),
