@@ -120,7 +120,7 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
     a crash ends your own process.
 
     **Ctrl-C** stops the sweep, and the store keeps the finished cells. "loky" workers are killed. Threads and Dask
-    workers start no further cells, but are not killed; the results of their current cells are discarded.
+    workers are not killed: every thread ends the cell that it has taken, and that result is discarded.
 
     **Clusters.** The sweep waits for the first Dask worker without a time limit, and uses workers that join later.
     Large arrays are sent to each worker once, and every running cell gets its own copy. If all workers are lost and

@@ -246,7 +246,9 @@ def trial(stream, k):
 
 signal.signal(signal.SIGINT, signal.default_int_handler)  # shells let background jobs ignore it
 if sys.argv[1] == "dask":
+    import dask
     from distributed import Client
+    dask.config.set({"dqlab.thread-safe": True})
     client = Client(sys.argv[2])
 try:
     sweep(trial, {"k": range(20)}, 1, 0, store="store", backend=sys.argv[1], jobs=2, progress=False)
