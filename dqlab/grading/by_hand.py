@@ -16,7 +16,7 @@ from ..lab.store import write_atomically
 from . import roster
 from .marks import Grade, Mark
 from .state.fingerprints import Fingerprint
-from .state.history import History, Line
+from .state.history import FILE, History, Line
 
 COLUMNS = ("student", "question", "points", "comment")
 _WITHHELD = "withheld: the tests gave"
@@ -66,6 +66,12 @@ def apply(
     write_template(path, grades)
     grades, complaints = merge(path, grades, history, answers)
     history.store()
+    if history.has_foreign_marks:
+        print(
+            f"{path.name} has marks that were not given in this folder; they are taken for the present answers. If "
+            f"answers may have changed since, copy {FILE} from the other folder too, and grade again.",
+            file=sys.stderr,
+        )
     request_new_marks(path, grades)
     return grades, complaints
 

@@ -160,6 +160,34 @@ def test_a_table_that_was_copied_without_its_history_does_not_revive_the_old_mar
     assert room.grade()["q2"] == "1"
 
 
+def test_a_sorted_table_without_its_history_does_not_revive_the_old_mark(room):
+    mark_first_answer(room)
+    room.hand_in(q2="Another proof.")
+    room.grade()
+    header, old, request = room.read("manual.csv").splitlines()
+    room.manual.write_text(f"{header}\n{request}\n{old}\n")
+    (room.out / "manual-answers.json").unlink()
+    assert room.grade()["q2"] == ""
+
+
+def test_marks_from_another_folder_apply_with_a_notice(tmp_path, capsys):
+    (tmp_path / "manual.csv").write_text("student,question,points,comment\nada,q2,3,\n")
+    ada = marks.grade(TINY, Submission("ada", "w.ipynb", b""), result())
+    given = {"ada": {question.name: {"text": "a"} for question in TINY.questions}}
+    for is_first in (True, False):
+        assert by_hand.apply(tmp_path, [ada], given)[0][0].marks[1].points == 3
+        assert ("manual-answers.json" in capsys.readouterr().err) == is_first
+
+
+def test_a_line_that_was_mistyped_for_one_run_is_still_for_its_old_answer(room):
+    mark_first_answer(room)
+    room.hand_in(q2="Another proof.")
+    room.grade()
+    for old, new in (("q2,3,", "q2,3x,"), ("q2,3x,", "q2,3,")):
+        room.mark(old, new)
+        assert room.grade()["q2"] == ""
+
+
 def test_a_group_is_asked_once(tmp_path):
     path = tmp_path / "manual.csv"
     path.write_text("student,question,points,comment\nada,q2,3,\n")

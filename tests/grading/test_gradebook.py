@@ -16,6 +16,7 @@ import pytest
 from dqlab.grading import grade, submissions
 from tests.conftest import ROOT
 from tests.support import saved
+from tests.support.classroom import Classroom
 from tests.support.exports import notebook, written
 from tests.support.marks import TINY, result
 from tests.support.tiny import tiny
@@ -396,3 +397,14 @@ def test_make_grade_goes_from_the_class_list_to_the_gradebook(tmp_path):
 def test_blackboards_status_is_not_reported_as_a_replaced_mark(run):
     table = BLACKBOARD.replace("0072,,Needs Grading", "0072,,5")
     assert "Replaced marks: jm (5 by 8)" in run(table, dict(zip(ON_BLACKBOARD, ("ada", "jm"))))
+
+
+def test_text_that_looks_like_a_number_is_not_reformatted(tmp_path, monkeypatch):
+    room = Classroom(tmp_path, monkeypatch, TINY)
+    (tmp_path / "class.csv").write_text(
+        "Student,ID,SIS Login ID,Section,Lab groups,Phone,Quiz (7),Tiny (8)\nPoints Possible,,,,,,10,100\n"
+        '"Lovelace, Ada",1201,ada,A,"12,14",612 345 678,"8,50",\n'
+    )
+    room.hand_in()
+    room.grade()
+    assert ',"12,14",612 345 678,8.50,' in room.read("gradebook.csv")

@@ -70,6 +70,12 @@ def _describe(sheet: Sheet, index: int) -> Column:
     return Column(index, name, _read_first(sheet, limits))
 
 
+def is_known_for_points(sheet: Sheet, column: Column) -> bool:
+    """Whether the export says that a column holds points. Any other column may be text, such as groups "3,4"."""
+    is_described = column.maximum or _name(sheet, column) != column.title
+    return column.takes_points and bool(is_described)
+
+
 def _read_first(sheet: Sheet, column: str) -> str:
     index = sheet.find(column)
     return "" if index is None else next((row[index] for row in sheet.rows if row[index]), "")

@@ -64,7 +64,7 @@ def fill(sheet: Sheet, column: Column, maximum: float, marks: dict[int, str]) ->
 
 
 def _restore_decimal_points(sheet: Sheet) -> None:
-    positions = [one.position for one in columns.list_columns(sheet) if one.takes_points]
+    positions = [one.position for one in columns.list_columns(sheet) if columns.is_known_for_points(sheet, one)]
     for position in (*positions, sheet.find("Maximum Grade"), sheet.find("Max Points")):
         for row in sheet.rows:
             cell = "" if position is None else row[position]

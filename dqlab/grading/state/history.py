@@ -46,24 +46,28 @@ class History:
     def __init__(self, out: Path) -> None:
         self._path = out / FILE
         self._records = _read(self._path) if self._path.is_file() else dict(_recover(out))
+        self.has_foreign_marks = False  # whether some marks were given in another folder, for unknown answers
 
     def update(self, key: tuple[str, str], lines: Sequence[Line], now: Fingerprint, is_missing: bool) -> list[bool]:
         """Record a question's lines and its present answer; return whether each line with points applies to it.
 
         A student who is missing in this run, as when only some submissions are graded, keeps their last answer.
         """
+        marked = [line for line in lines if line.points is not None]
+        if marked and key not in self._records:
+            self.has_foreign_marks = True
         record = self._records.get(key, Record(now))
         known = _guess_entries(lines) if record.entries is None else record.entries
         if is_missing:
             now = record.shown
-        marked = [line for line in lines if line.points is not None]
-        answers = _recall_answers(marked, known, record.shown)
+        answers, absent = _recall_answers(marked, known, record.shown)
         applies = [answer == now or fingerprints.is_same(answer, now) for answer in answers]
         entries = [
             Entry(line, now if is_current else answer)
             for line, answer, is_current in zip(marked, answers, applies, strict=True)
         ]
-        self._records[key] = Record(now, entries)
+        # A line that was deleted or mistyped may return, and is then still for its old answer.
+        self._records[key] = Record(now, entries + absent)
         return applies
 
     def store(self) -> None:
@@ -72,7 +76,10 @@ class History:
         write_atomically(self._path, ("[\n" + ",\n".join(rows) + "\n]\n").encode())
 
 
-def _recall_answers(lines: Sequence[Line], entries: Sequence[Entry], shown: Fingerprint) -> list[Fingerprint]:
+def _recall_answers(
+    lines: Sequence[Line], entries: Sequence[Entry], shown: Fingerprint
+) -> tuple[list[Fingerprint], list[Entry]]:
+    """The answer that each line was written for, and the entries that have no line now."""
     unused = list(entries)
     found: dict[int, Fingerprint] = {}
     for is_exact in (True, False):
@@ -81,7 +88,7 @@ def _recall_answers(lines: Sequence[Line], entries: Sequence[Entry], shown: Fing
             if entry and index not in found:
                 found[index] = entry.answer
                 unused.remove(entry)
-    return [found.get(index, shown) for index in range(len(lines))]
+    return [found.get(index, shown) for index in range(len(lines))], unused
 
 
 def _is_same_line(old: Line, new: Line, is_exact: bool) -> bool:
@@ -91,9 +98,13 @@ def _is_same_line(old: Line, new: Line, is_exact: bool) -> bool:
 
 
 def _guess_entries(lines: Sequence[Line]) -> list[Entry]:
-    """For a table that came without its history: the lines above a request are for some earlier answer."""
-    last = max((index for index, line in enumerate(lines) if line.is_request), default=0)
-    return [Entry(line, {}) for line in lines[:last]]
+    """For a table that came without its history: all lines but the last request are for some earlier answer."""
+    requests = [line for line in lines if line.is_request]
+    if not requests:
+        return []
+    # The table may have been sorted, but a request without points is always the last.
+    last = next((line for line in requests if line.points is None), requests[-1])
+    return [Entry(line, {}) for line in lines if line is not last and line.points is not None]
 
 
 def _read(path: Path) -> dict[tuple[str, str], Record]:
