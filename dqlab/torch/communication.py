@@ -26,9 +26,10 @@ from .options import (
     check_settings,
     compile_frame,
     import_torch,
+    limit_cores,
     try_out,
 )
-from .reducer import Job, Reducer, define_future, has_spare_core, limit_cores
+from .reducer import Job, Reducer, define_future, has_spare_core
 from .scales import compile_scaling
 
 MOST_GATHERING = 3  # workers, for the recommended codec: up to here gathering sends at most two messages

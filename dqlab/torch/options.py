@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -37,6 +38,22 @@ def import_torch() -> Any:
     except ImportError as error:
         raise ImportError("PyTorch is not installed: python -m pip install torch") from error
     return torch
+
+
+@contextlib.contextmanager
+def limit_cores() -> Iterator[None]:
+    """Let kernels take several cores only where PyTorch does, and keep PyTorch's number of threads.
+
+    When numba starts its threads, it sets their number in the OpenMP library that it may share with PyTorch.
+    """
+    torch = import_torch()
+    threads = torch.get_num_threads()
+    try:
+        with one_core() if threads == 1 else contextlib.nullcontext():
+            yield
+    finally:
+        if torch.get_num_threads() != threads:
+            torch.set_num_threads(threads)
 
 
 def check_flag(value: Any, name: str) -> None:
@@ -91,7 +108,7 @@ def try_out(make: Callable[[int], Any]) -> None:
             return
         else:
             if size == PROBES[0] and (isinstance(quantizer, type) or getattr(quantizer, "dim", size) == size):
-                with one_core():
+                with limit_cores():
                     compile_frame(frame_for(lambda _, made=quantizer: made, size), np.float32)  # type: ignore[misc]
             return
     if len({str(error) for error in errors}) == 1:

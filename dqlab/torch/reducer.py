@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import os
 from collections.abc import Callable, Generator
@@ -19,7 +18,7 @@ from .frames import Frame
 from .link import Link
 from .memory import ErrorMemory
 from .model import Model
-from .options import Options, import_torch
+from .options import Options, import_torch, limit_cores
 from .scales import encode_exponents, measure_magnitude
 
 Job = Generator[None, None, None]
@@ -29,11 +28,6 @@ def has_spare_core(link: Link) -> bool:
     """Whether every worker on this machine can have one more thread than its backward pass takes."""
     threads = link.torch.get_num_threads() if link.device.type == "cpu" else 1
     return bool(cpu_count() >= int(os.environ.get("LOCAL_WORLD_SIZE", link.workers)) * (threads + 1))
-
-
-def limit_cores() -> Any:
-    """Kernels take several cores only where PyTorch does."""
-    return one_core() if import_torch().get_num_threads() == 1 else contextlib.nullcontext()
 
 
 class Reducer:
