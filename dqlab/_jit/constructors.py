@@ -17,6 +17,7 @@ from typing import Any
 
 import numpy as np
 
+from .. import _checks
 from ._generic import given_name
 
 VARIADIC = (inspect.Parameter.VAR_POSITIONAL, inspect.Parameter.VAR_KEYWORD)
@@ -52,9 +53,13 @@ def _replace(self: Any, /, **changes: object) -> Any:
     cls = type(self)
     if not needs_constructor(cls):
         return replace_unchecked(self, **changes)
-    sources = find_sources(cls)
+    try:
+        sources = find_sources(cls)
+        arguments = recover_arguments(self, sources)
+    except (TypeError, ValueError) as error:
+        warn_unchecked(cls, error)
+        return replace_unchecked(self, **changes)
     refuse_unknown(cls, changes, [*cls._fields, *sources])
-    arguments = recover_arguments(self, sources)
     for name in self._list_stale(set(changes)) if hasattr(cls, "_list_stale") else ():
         del arguments[name]
     parameters = {name: name for name in sources} | find_stand_ins(cls)
@@ -89,8 +94,16 @@ def _make(cls: Any, iterable: Iterable[object]) -> Any:
         raise TypeError(f"{given_name(cls)}._make: expected {len(cls._fields)} fields, got {len(given)}")
     if not needs_constructor(cls):
         return given
-    sources = find_sources(cls)
+    try:
+        sources = find_sources(cls)
+    except TypeError as error:
+        warn_unchecked(cls, error)
+        return given
     rebuilt = construct(cls, read_arguments(given, sources))
+    for name, field in sources.items():
+        if field != name and not are_equal(getattr(rebuilt, field), getattr(given, field)):
+            warn_unchecked(cls, explain_lost_argument(cls, name))
+            return given
     check_computed(rebuilt, {name: value for name, value in given._asdict().items() if name not in sources})
     return rebuilt
 
@@ -190,9 +203,14 @@ def check_computed(instance: Any, fields: dict[str, object]) -> None:
 
 
 def explain_lost_argument(cls: type, name: str) -> TypeError:
-    return TypeError(
-        f"{name}: {given_name(cls)} does not store this argument as it was given, so a copy cannot be checked; call "
-        f"{given_name(cls)}(...) instead, or give the class a field or property {name} that returns the argument"
+    return TypeError(f"{name}: {given_name(cls)} does not store this argument as it was given")
+
+
+def warn_unchecked(cls: type, cause: Exception) -> None:
+    """A copy that cannot be checked is still made, since programs for earlier releases make such copies."""
+    _checks.warn(
+        f"{cause}; so this copy skips the constructor and its checks. Call {given_name(cls)}(...) instead, or give the "
+        "class a field or property for every argument"
     )
 
 

@@ -82,7 +82,8 @@ def compare(
         ``stepsize="theory"``, or with step sizes in ``tune``, are left as they are. By default every method has its
         own step size.
     extend : bool
-        Whether to extend a grid of step sizes or multipliers, by up to eight values, while the best is at its edge.
+        Whether to extend `stepsizes` or a list of multipliers, by up to eight values, while the best is at its edge.
+        Lists in ``tune`` are not extended.
     trials : int
         The number of trials. In a trial all methods see the same problem and the same random draws.
     seed : int

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import numbers
 from collections.abc import Mapping, Sequence
 
@@ -12,20 +13,23 @@ from .keys import plain
 SMALLEST = "smallest"
 LARGEST = "largest"
 STEP_KEYS = ("stepsize", MULTIPLIER)
-COUNTS = ("localsteps", "k", "kept")  # options that cannot be less than 1, as `plain` spells them
+COUNTS = ("localsteps", "k", "kept", "rank", "levels")  # options that cannot be less than 1, as `plain` spells them
+FRACTIONS = ("fraction", "chance")  # and those that cannot be more
 
 Edges = dict[str, str]  # SMALLEST or LARGEST, by the name of the option
 
 
 def find_edges(settings: Mapping[str, object], grids: Mapping[str, Sequence[object]]) -> Edges:
-    """The settings that are the smallest or the largest of several numbers, unless no smaller value is possible."""
+    """The settings that are the smallest or the largest of several numbers, unless no value beyond is possible."""
     edges = {}
     for key, value in settings.items():
         tried = [float(one) for one in grids[key] if isinstance(one, numbers.Real) and not is_flag(one)]
         if len(tried) < len(grids[key]) or len(set(tried)) < 2:
             continue
-        least_possible = 1 if plain(key.rpartition(".")[2]) in COUNTS else 0
-        if value == max(tried):
+        option = plain(key.rpartition(".")[2])
+        least_possible = 1 if option in COUNTS else 0
+        most_possible = 1 if option in FRACTIONS else math.inf
+        if value == max(tried) and value != most_possible:
             edges[key] = LARGEST
         elif value == min(tried) and value != least_possible:
             edges[key] = SMALLEST

@@ -175,7 +175,8 @@ def choose_variants(
     """The label of every entry's best variant, in the tuning trials."""
     store = how.pop("store", None)
     folder = None if store is None else inside(Path(store), ["variants", *tuned.entries], seed)
-    with warnings.catch_warnings(action="ignore", category=UserWarning):  # the final runs warn for themselves
+    with warnings.catch_warnings():  # the final runs warn for themselves, but a variant that fails gets none
+        warnings.filterwarnings("ignore", r"(?!\d+ of \d+ cells failed)", UserWarning)
         frame = sweep(trial, {**common, "method": tuned.entries}, TRIALS, seed + 1, store=folder, **how).frame
     scores = {} if frame.empty else average_trials(frame.assign(score=score_runs(frame)), "score")
     costs, chosen = average_trials(frame, "needed"), {}

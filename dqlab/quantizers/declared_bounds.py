@@ -108,7 +108,8 @@ def check_relative_variance(quantizer: Quantizer) -> None:
 
 def check_contraction(quantizer: Quantizer) -> None:
     """The mean squared error is at most 1 - contraction times the squared norm."""
-    delta = float(quantizer.contraction())
+    delta = read_contraction(quantizer)
+    assert delta is not None
     assert 0 < delta <= 1, f"contraction is {delta:.4g}; expected a number in (0, 1]"
     inputs = list_inputs_of_any_length(quantizer)
     require_mean_error(quantizer, inputs, lambda u: (1 - delta) * (u @ u), f"contraction is {delta:.4g}")
@@ -245,7 +246,30 @@ def declares(quantizer: Quantizer, function: Callable[..., Any]) -> bool:
 
 
 def read_contraction(quantizer: Quantizer) -> float | None:
-    return quantizer.contraction() if callable(getattr(quantizer, "contraction", None)) else None
+    declared = getattr(quantizer, "contraction", None)
+    value = declared() if callable(declared) else declared
+    return None if value is None else float(value)
+
+
+def list_unread(quantizer: Quantizer) -> list[str]:
+    """The bounds that the class has in a form that the decorator does not register, so that nothing uses them."""
+    bounds = {
+        "covering_radius": covering.covering_radius,
+        "variance_bound": moments.variance_bound,
+        "relative_variance": moments.relative_variance,
+        "second_moment_bound": moments.second_moment_bound,
+    }
+    defaults = [name for name, verb in bounds.items() if not verb.has(quantizer) or verb.class_of(quantizer) is object]
+    return [name for name in defaults if hasattr(type(quantizer), name)]
+
+
+def check_bounds_are_methods(quantizer: Quantizer) -> None:
+    """Every bound is a method of the decorated class."""
+    unread = list_unread(quantizer)
+    assert not unread, (
+        f"dqlab ignores {', '.join(unread)}; expected a method in the class that has the decorator, not a property, "
+        "a number or a method of a base class"
+    )
 
 
 CONTRACTS: dict[Callable[..., Any], Callable[[Quantizer], None]] = {
@@ -267,6 +291,8 @@ def list_contracts(quantizer: Quantizer) -> tuple[Callable[[Quantizer], None], .
     has_variance = check_variance in contracts or check_relative_variance in contracts
     if has_variance or getattr(quantizer, "unbiased", None) is True:
         contracts.append(check_unbiased)
+    if list_unread(quantizer):
+        contracts.append(check_bounds_are_methods)
     return tuple(contracts)
 
 

@@ -8,6 +8,7 @@ from click.testing import CliRunner
 import dqlab as dq
 from dqlab.command import main
 from dqlab.comparison import Comparison
+from dqlab.comparison.edges import find_edges
 
 QUIET = {"unit": "steps", "trials": 1, "progress": False}
 # Curvatures 1 and 1/100: with a step size of 1, more momentum is better up to 0.81.
@@ -94,3 +95,14 @@ def test_the_command_reports_an_edge(tmp_path, links):
     done = CliRunner().invoke(main, ["run", str(tmp_path / "race.toml"), "--out", str(tmp_path / "out")])
     assert done.exit_code == 0 and "momentum=0.5, the largest" in done.output, done.output
     assert pd.read_csv(tmp_path / "out" / "table.csv").edge.tolist() == ["largest momentum"]
+
+
+def test_a_tuned_value_that_is_refused_is_reported():
+    with pytest.warns(dq.lab.SweepWarning, match=r"(?s)cells failed.*momentum: expected"):
+        compare({"momentum": [0.0, 5.0]})
+
+
+@pytest.mark.parametrize(("key", "grid"), [("rank", [1, 2]), ("quantizer.levels", [1, 3]), ("fraction", [1.0, 0.5])])
+def test_the_end_of_a_parameters_range_is_no_edge(key, grid):
+    assert find_edges({key: grid[0]}, {key: grid}) == {}
+    assert key in find_edges({key: grid[1]}, {key: grid})

@@ -164,3 +164,13 @@ def test_the_bounds_of_the_library_hold(cls, which):
 @pytest.mark.parametrize("subject", [dqq.SimQ(0.1, 5), dqq.AGUQ(0.01, 2, 7), dqq.RandK(1, 3000)], ids=repr)
 def test_small_domains_and_rare_outcomes_raise_no_false_alarm(subject):
     assert list_broken(subject) == []
+
+
+@pytest.mark.parametrize("declared", [1e-6, property(lambda self: 1e-6)], ids=["number", "property"])
+@pytest.mark.parametrize("name", ["covering_radius", "variance_bound"])
+def test_a_bound_that_is_no_method_is_reported(name, declared):
+    assert any(f"ignores {name}" in broken for broken in list_broken(define(**{name: declared})))
+
+
+def test_no_shipped_class_has_a_bound_that_is_ignored():
+    assert not [(cls, unread) for cls, which in CASES if (unread := declared_bounds.list_unread(quantizer(cls, which)))]

@@ -142,5 +142,12 @@ def test_a_users_constructor_is_called(decorator, constructor):
     ],
 )
 def test_an_argument_that_is_not_stored_is_not_guessed(constructor, lost):
-    with pytest.raises(TypeError, match=f"{lost}: Own does not store this argument"):
-        define(dq.quantizer, constructor)(2, 5)._replace(dim=6)
+    own = define(dq.quantizer, constructor)(2, 5)
+    with pytest.warns(UserWarning, match=f"{lost}: Own does not store this argument"):
+        assert own._replace(dim=6) == (own.levels, 6, own.width)
+
+
+def test_make_does_not_pass_a_field_for_the_argument_that_it_was_computed_from():
+    own = define(dq.quantizer, lambda cls, bits, dim, width: tuple.__new__(cls, (2**bits, dim, width)))
+    with pytest.warns(UserWarning, match="bits: Own does not store"):
+        assert own._make((4, 5, 1.0)) == (4, 5, 1.0)
