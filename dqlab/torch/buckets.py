@@ -49,7 +49,7 @@ def count_coordinates(parameter: Tensor) -> int:
     return parameter.numel() * (2 if parameter.is_complex() else 1)
 
 
-def read_buffer(bucket: GradBucket | tuple[Tensor, Tensor] | Tensor) -> Tensor:
+def read_buffer(bucket: GradBucket | tuple[Tensor, Tensor]) -> Tensor:
     """The flat gradients of a bucket as real numbers, if the hook can send them."""
     if isinstance(bucket, tuple):
         raise TypeError(
