@@ -1,6 +1,6 @@
 """Time and bytes to the loss of uncompressed training, with real processes on slow links.
 
-`python benchmarks/training_race.py`, as root on Linux, takes about 25 minutes on two cores. It writes the tables of the
+`python benchmarks/training_race.py`, as root on Linux, takes about half an hour on two cores. It writes the tables of the
 page *Training with PyTorch* to `book/appendix/race`. That page describes the method. Arguments select a part:
 `tune` or `race`, and `convnet` or `transformer`.
 """
@@ -63,9 +63,13 @@ FAMILIES: dict[str, dict[str, Any]] = {
         ),
     },
 }
-# These race at the learning rate without compression. On the transformer, the rank that is best for two workers is too
-# low for four.
-UNTUNED = {"convnet": [("hook()", "")], "transformer": [("hook()", ""), ("PowerSGD", "rank=4")]}
+# These race at the learning rate without compression. The ranks are here because the ones that won on the tuning seed
+# did not carry over: to other seeds on the convolutional network, and to four workers on the transformer. Half a bit
+# is within 3 % of the best rate on the convolutional network's tuning seed.
+UNTUNED = {
+    "convnet": [("hook()", ""), ("PowerSGD", "rank=8"), ("hook", "bits=0.5")],
+    "transformer": [("hook()", ""), ("PowerSGD", "rank=4")],
+}
 
 
 class Entry(NamedTuple):
@@ -181,7 +185,7 @@ def race_chosen(name: str) -> list[dict[str, Any]]:
     entries = [Entry(*row) for row in chosen[list(Entry._fields)].itertuples(index=False)]
     entries = [entry for entry in entries if entry != Entry("hook", f"bits={BITS:g}", entries[0].rate)]  # as hook()
     entries += [Entry(family, setting, entries[0].rate) for family, setting in UNTUNED[name]]
-    entries.sort(key=lambda entry: list(FAMILIES).index(entry.family))
+    entries = sorted(dict.fromkeys(entries), key=lambda entry: list(FAMILIES).index(entry.family))
     return [row for seed in SEEDS for row in race(name, entries, seed, entries[0], (*LINKS, UNLIMITED))]
 
 
@@ -211,6 +215,8 @@ def launch(job: str, name: str, workers: int) -> pd.DataFrame:
 
 def format_range(values: Any) -> str:
     """The median, and the range over the seeds."""
+    if values.isna().all():
+        return "not timed"
     ends = values.median(), values.min(), values.max()
     return "{} ({}–{})".format(*("never" if math.isinf(end) else f"{end:.1f}" for end in ends))
 

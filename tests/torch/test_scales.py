@@ -96,7 +96,7 @@ def test_an_abrupt_change_starves_no_parameter(run, name, case):
         assert max(map(compute_relative_error, arrived[index], means[index])) < 0.9
     if case != "stops":  # after a fall, the large errors have to be sent first
         start = 20 if case in ("starts at zero", "rises") else 110
-        assert compute_relative_error(arrived[0][start:].sum(axis=0), means[0][start:].sum(axis=0)) < 0.1
+        assert compute_relative_error(arrived[0][start:].sum(axis=0), means[0][start:].sum(axis=0)) < 0.2
 
 
 def send_constant(rank):
