@@ -46,10 +46,15 @@ def test_the_example_of_the_front_page_runs():
 
 
 def test_the_results_are_those_of_the_measured_tables():
-    for model, rank in [("convnet", 2), ("transformer", 4)]:
-        methods = ("hook()", f"PowerSGD(rank={rank})", "fp16")
-        seconds = [read_row(f"race/{model}.csv", method, "2")["100 Mbit/s"].split()[0] for method in methods]
-        assert re.search(r"\| {} s.*\| {} s with .*PowerSGD.* {} s with float16".format(*seconds), README)
+    page = (ROOT / "book" / "appendix" / "pytorch.md").read_text(encoding="utf8")
+    estimate = re.search(r"rank 8 takes an estimated (\S+) s (\S+)", page)  # tests/torch recomputes it
+    rivals = {
+        "convnet": "{} {}, estimated".format(*estimate.groups()),
+        "transformer": read_row("race/transformer.csv", "PowerSGD(rank=4)", "2")["100 Mbit/s"],
+    }
+    for model, rival in rivals.items():
+        hook, half = (read_row(f"race/{model}.csv", method, "2")["100 Mbit/s"] for method in ("hook()", "fp16"))
+        assert f"| {hook} | {rival} | {half} |" in README
 
 
 def test_the_remark_on_qsgd_follows_from_the_measured_tables():
