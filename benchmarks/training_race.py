@@ -215,8 +215,6 @@ def launch(job: str, name: str, workers: int) -> pd.DataFrame:
 
 def format_range(values: Any) -> str:
     """The median, and the range over the seeds."""
-    if values.isna().all():
-        return "not timed"
     ends = values.median(), values.min(), values.max()
     return "{} ({}–{})".format(*("never" if math.isinf(end) else f"{end:.1f}" for end in ends))
 

@@ -46,15 +46,10 @@ def test_the_example_of_the_front_page_runs():
 
 
 def test_the_results_are_those_of_the_measured_tables():
-    page = (ROOT / "book" / "appendix" / "pytorch.md").read_text(encoding="utf8")
-    estimate = re.search(r"rank 8 takes an estimated (\S+) s (\S+)", page)  # tests/torch recomputes it
-    rivals = {
-        "convnet": "{} {}, estimated".format(*estimate.groups()),
-        "transformer": read_row("race/transformer.csv", "PowerSGD(rank=4)", "2")["100 Mbit/s"],
-    }
-    for model, rival in rivals.items():
-        hook, half = (read_row(f"race/{model}.csv", method, "2")["100 Mbit/s"] for method in ("hook()", "fp16"))
-        assert f"| {hook} | {rival} | {half} |" in README
+    for model, rank in [("convnet", 8), ("transformer", 4)]:
+        methods = ("hook()", f"PowerSGD(rank={rank})", "fp16")
+        seconds = [read_row(f"race/{model}.csv", method, "2")["100 Mbit/s"] for method in methods]
+        assert "| {} | {} | {} |".format(*seconds) in README
 
 
 def test_the_remark_on_qsgd_follows_from_the_measured_tables():
