@@ -74,7 +74,8 @@ def compress(
     -----
     UserWarning
         If the exact arrays take more than half of the budget. They stay exact, and the others keep at least a quarter
-        of it, so the result can be longer than the budget. Also if huge entries are too many to be stored exactly.
+        of it, so the result can be longer than the budget. Also if huge entries are too many to be stored exactly, and
+        a wide gap separates them from the rest or bits are left unused.
 
     Examples
     --------
