@@ -26,7 +26,7 @@ $(LAB):   WITHIN := $(BOOK) $(GRADE)
 $(TEST):  WITHIN := $(BOOK) $(GRADE) $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help book test test-all check types kernels lint serve site pdf zip lab bench assignments grade leaderboard public-copy clean
+.PHONY: help book test test-site test-course test-all check types kernels lint serve site pdf zip lab bench assignments grade leaderboard public-copy clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
@@ -44,18 +44,25 @@ $(BOOK) $(GRADE) $(LAB) $(TEST): requirements.lock pyproject.toml
 book: $(BOOK) ## build the book in _build/html, every chapter executed (ONLY=book/differential/lattices.ipynb: one of them)
 	@$(BIN)/python book/build.py $(ONLY)
 
-# The book is made of what the notebooks showed under nbval. $(1) selects tests, $(2) is passed to the stage of kernels.
-stages = @$(BIN)/python -m tests.support.stages \
-	'style=$(BIN)/ruff check . && $(BIN)/ruff format --check .' \
-	'notebooks=$(PYTEST) -p tests.support.notebooks --dist loadfile --nbval-lax --nbval-current-env book' \
-	'types, book and kernels=$(SUBMAKE) --no-print-directory --jobs=2 book types kernels $(2)' \
-	'tests=$(PYTEST) --dist loadfile $(1) tests'
+# Each stage is 'name=command'. `make book` reuses the outputs that the notebooks showed under nbval.
+STAGES    := $(BIN)/python -m tests.support.stages
+STYLE     := 'style=$(BIN)/ruff check . && $(BIN)/ruff format --check .'
+NOTEBOOKS := 'notebooks=$(PYTEST) -p tests.support.notebooks --dist loadfile --nbval-lax --nbval-current-env book'
+TOGETHER  := $(SUBMAKE) --no-print-directory --jobs=2
+# tests/support/suites.py assigns every file of tests to one suite.
+suite = '$(1)=$(PYTEST) --dist loadfile -m "not exhaustive" --suite=$(1) tests'
 
-test: $(TEST) ## style, every notebook, types, the book, and all tests but the exhaustive ones
-	$(call stages,-m "not exhaustive",MESSAGES=)
+test: $(TEST) ## style, types, every notebook, and the tests of the library and of the papers' claims
+	@$(STAGES) $(STYLE) $(NOTEBOOKS) 'types and kernels=$(TOGETHER) types kernels MESSAGES=' $(call suite,library)
 
-test-all: $(TEST) ## the same with every page at every width and theme, every known submission, the PDF and the leaderboard
-	$(call stages)
+test-site: $(TEST) book ## build the book, and test the build and one page of each kind; needs Chromium
+	@$(STAGES) $(call suite,site)
+
+test-course: $(TEST) ## test the assignments, their graders and the instructors' commands
+	@$(STAGES) $(call suite,course)
+
+test-all: $(TEST) ## all three, with the exhaustive tests: every page at every width and theme, every known submission, the PDF
+	@$(STAGES) $(STYLE) $(NOTEBOOKS) 'types, book and kernels=$(TOGETHER) book types kernels' 'tests=$(PYTEST) --dist loadfile tests'
 
 check: $(TEST) ## quick check: style, types, and the tests nearest to what has changed since main (SINCE=commit)
 	$(BIN)/ruff check .

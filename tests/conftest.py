@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from .support.suites import TARGETS, find_suite
 from .support.workers import Sharing, longest_first
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -23,6 +24,19 @@ def find_chromium():
     """The browser to test with: $CHROMIUM, or the one that the system has."""
     names = [os.environ.get("CHROMIUM"), "chromium", "chromium-browser", "google-chrome"]
     return next((path for path in (shutil.which(name) for name in names if name) if path), None)
+
+
+def pytest_addoption(parser):
+    parser.addoption("--suite", choices=list(TARGETS), help="collect only this suite of tests/support/suites.py")
+
+
+def pytest_ignore_collect(collection_path, config):
+    """Leave out the files of other suites before they are imported."""
+    suite = config.getoption("suite", None)
+    is_test_file = collection_path.match("test_*.py") and collection_path.is_relative_to(ROOT / "tests")
+    if suite and is_test_file and find_suite(collection_path.relative_to(ROOT / "tests")) != suite:
+        return True
+    return None  # False would overrule --ignore
 
 
 def pytest_configure(config):
@@ -98,11 +112,13 @@ def pytest_unconfigure(config):
         return
     if not os.environ.get("CI") and not find_chromium() and wants_browser(config):
         print("\nLeft out: the browser tests (tests/browser), because there is no Chromium on this machine.")
-        print("To run them, too: apt-get install chromium (or set CHROMIUM to a browser's path), then make test.")
+        print("To run them, too: apt-get install chromium (or set CHROMIUM to a browser's path), then make test-site.")
 
 
 def wants_browser(config):
     """Whether the arguments of this run include tests/browser."""
+    if config.getoption("suite", None) not in (None, "site"):
+        return False
     browser = ROOT / "tests" / "browser"
     arguments = [Path(a.split("::")[0]).resolve() for a in config.args]
     return any(a == browser or browser in a.parents or a in browser.parents for a in arguments)
@@ -112,3 +128,19 @@ def wants_browser(config):
 def root():
     """The project's folder."""
     return ROOT
+
+
+@pytest.fixture(scope="module")
+def shared_checkout(tmp_path_factory):
+    from .support.checkout import Checkout  # which imports this file
+
+    checkout = Checkout(tmp_path_factory.mktemp("checkout"))
+    checkout.link_environment()
+    return checkout
+
+
+@pytest.fixture
+def checkout(shared_checkout):
+    """A copy of the project whose sources are as committed. What earlier tests of the file built stays."""
+    shared_checkout.run("git reset -q --hard && git clean -qfd")
+    return shared_checkout

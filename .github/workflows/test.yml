@@ -23,7 +23,7 @@ jobs:
         with:
           python: "3.12"
           cache: test
-      - run: .ci/run # installs what the machine lacks, then runs make test
+      - run: .ci/run # installs what the machine lacks, then runs make test, test-course and test-site
 
   test-all:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'

@@ -58,6 +58,7 @@ def find_lookalikes(figures: Figures) -> set[tuple[str, str]]:
     return {(a.text, b.text) for a, b in pairs if a.look and a.look == b.look and a.text != b.text}
 
 
+@pytest.mark.built
 @pytest.mark.parametrize("chapter", CHAPTERS, ids=lambda path: path.stem)
 def test_a_method_keeps_its_colour_and_differs_from_the_others(chapter):
     page = HTML / chapter.relative_to(ROOT).with_suffix(".html")

@@ -101,6 +101,7 @@ def test_chapters_macros_and_bibliography_are_read_as_the_build_reads_them(sourc
     }
 
 
+@pytest.mark.built
 def test_numbers_of_statements_are_those_of_the_built_pages(sources):
     for name in sources.chapters:
         html = (HTML / "book" / name).with_suffix(".html").read_text("utf8")
@@ -114,6 +115,7 @@ def test_numbers_of_statements_are_those_of_the_built_pages(sources):
         assert built and built.items() <= ours.items(), name
 
 
+@pytest.mark.built
 def test_stored_values_are_those_of_the_built_pages(sources):
     """Timings and the last digits of long runs depend on the machine, so a fifth of the values may differ."""
     same = []

@@ -9,6 +9,8 @@ import pytest
 from tests.conftest import ROOT
 from tests.support.book import CHAPTERS
 
+pytestmark = pytest.mark.built
+
 HTML = ROOT / "_build" / "html"
 NAMES = [path.relative_to(ROOT).with_suffix("").as_posix() for path in CHAPTERS]
 RAW = re.compile(r"\{[\w:-]+\}`|:::|^\([\w-]+\)=$|\\(?:norm|inner|R|E)(?![a-zA-Z])", re.MULTILINE)

@@ -2,11 +2,14 @@
 
 import re
 
+import pytest
+
 from tests.conftest import ROOT
 
 HTML = ROOT / "_build" / "html"
 
 
+@pytest.mark.built
 def test_every_page_links_to_the_favicon():
     pages = [*HTML.glob("book/**/*.html"), *HTML.glob("slides/**/*.html"), HTML / "search.html"]
     favicon = (ROOT / "book" / "_static" / "favicon.svg").read_bytes()

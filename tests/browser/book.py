@@ -41,7 +41,7 @@ def chapters():
 
 
 PAGES = [*chapters(), "genindex.html", "search.html"]
-# What `make test` visits: the front page, a chapter, the live page, an assignment, a guide, the reference, the generated
+# What `make test-site` visits: the front page, a chapter, the live page, an assignment, a guide, the reference, the generated
 # tables, the cheat sheet and the search. `make test-all` visits all pages.
 ONE_OF_EACH_KIND = [
     "book/intro.html",

@@ -35,6 +35,7 @@ def planted(tmp_path_factory):
     return made, leaks.secrets([master], public)
 
 
+@pytest.mark.built
 def test_the_built_book_shows_no_solution(known):
     assert (HTML / "index.html").is_file(), "build the book first: make book"
     assert leaks.hits(HTML, known) == []
@@ -45,6 +46,7 @@ def test_every_master_has_something_to_hide(known):
     assert hidden == {path.stem for path in (ROOT / "book" / "coursework" / "masters").glob("*.ipynb")}
 
 
+@pytest.mark.built
 def test_sources_of_the_book_have_students_versions_only():
     for path in sorted((HTML / "_sources" / "book" / "coursework").glob("*.ipynb")):
         assert path.read_bytes() == (ROOT / "book" / "coursework" / path.name).read_bytes()
@@ -92,6 +94,7 @@ def test_an_instructors_file_is_seen(planted, tmp_path, product):
     assert any(product in name for name, _ in leaks.hits(tmp_path, known))
 
 
+@pytest.mark.built
 def test_a_line_planted_in_a_page_of_the_book_is_seen(planted, tmp_path):
     shutil.copy(HTML / "book" / "intro.html", tmp_path / "intro.html")
     assert leaks.hits(tmp_path, planted[1]) == []

@@ -226,6 +226,8 @@ def test_help_lists_every_command():
     for command in (
         "book",
         "test",
+        "test-site",
+        "test-course",
         "test-all",
         "check",
         "types",

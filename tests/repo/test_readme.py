@@ -87,5 +87,3 @@ def test_links_within_the_project_exist():
 
 def test_the_two_commands():
     assert "make book" in README and "make test" in README
-    ci = (ROOT / ".ci" / "run").read_text(encoding="utf8")
-    assert re.search(r'^make "\$\{1:-test\}"$', ci, flags=re.M)

@@ -1,13 +1,20 @@
-"""The layout of tests/: packages in one tree, and no test file that imports another."""
+"""The layout of tests/: packages in one tree, no test file that imports another, and one make target for each file."""
 
 import ast
+import os
+import re
+import subprocess
+import sys
 from importlib.util import resolve_name
 
 import pytest
 
 from tests.conftest import ROOT
+from tests.support.suites import TARGETS, find_suite
 
 TESTS = ROOT / "tests"
+SUPPORT_OF_CONFTEST = ["tests/support/__init__.py", "tests/support/suites.py", "tests/support/workers.py"]
+BARE = os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "CI": ""}  # starts quickly, and asks for no browser
 
 
 def imported_test_files(source, package):
@@ -55,3 +62,45 @@ def test_every_folder_of_tests_is_a_package():
     """Otherwise pytest puts a folder inside tests/ on sys.path, where tests/torch could shadow PyTorch."""
     folders = {folder for path in TESTS.rglob("test_*.py") for folder in path.parents if folder.is_relative_to(TESTS)}
     assert [folder for folder in folders if not (folder / "__init__.py").is_file()] == []
+
+
+def print_recipe(target):
+    """Return the commands that a make target would run."""
+    command = ["make", "--dry-run", "--assume-old=.venv/test.stamp", "--assume-old=.venv/book.stamp", target]
+    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+
+
+def test_every_file_is_collected_by_exactly_one_suite(tmp_path):
+    """With this configuration, on a tree that has one empty test in place of each file."""
+    files = sorted(path.relative_to(ROOT).as_posix() for path in TESTS.rglob("test_*.py"))
+    for file in files:
+        (tmp_path / file).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / file).with_name("__init__.py").touch()
+        (tmp_path / file).write_text("def test(): pass")
+    (tmp_path / "tests" / "support").mkdir()
+    for file in ("pyproject.toml", "tests/__init__.py", "tests/conftest.py", *SUPPORT_OF_CONFTEST):
+        (tmp_path / file).write_bytes((ROOT / file).read_bytes())
+    collected = []
+    for suite in TARGETS:
+        command = [sys.executable, "-m", "pytest", "--collect-only", "-q", f"--suite={suite}", "tests"]
+        listing = subprocess.run(command, cwd=tmp_path, env=BARE, capture_output=True, text=True, check=True).stdout
+        collected += re.findall(r"^(\S+)::test$", listing, flags=re.M)
+    assert sorted(collected) == files
+
+
+@pytest.mark.parametrize(("suite", "target"), TARGETS.items())
+def test_ci_runs_all_of_every_suite_but_the_exhaustive_tests(suite, target):
+    assert f"""--dist loadfile -m "not exhaustive" --suite={suite} tests'""" in print_recipe(target)
+    assert re.search(rf"^make (\S+ )*{target}( |$)", (ROOT / ".ci" / "run").read_text(encoding="utf8"), flags=re.M)
+
+
+def test_make_test_all_leaves_nothing_out():
+    assert re.search(r"pytest -q -n \w+ --dist loadfile tests'", print_recipe("test-all"))
+
+
+def test_only_the_suite_of_the_site_needs_a_browser_or_the_built_book():
+    needs_site = re.compile(r'mark\.(browser|built)|ROOT / "_build(" / "|/)html|(from|import) playwright')
+    files = [path for path in TESTS.rglob("test_*.py") if needs_site.search(path.read_text(encoding="utf8"))]
+    assert {find_suite(path.relative_to(TESTS)) for path in files} == {"site"}
+    builds = [target for target in TARGETS.values() if "book/build.py" in print_recipe(target)]
+    assert builds == ["test-site"]

@@ -1,7 +1,7 @@
 """Run the tests nearest to what has changed: ``python -m tests.support.affected [commit]``, or ``make check``.
 
 From most modules of dqlab imports lead to nearly every test, if one only goes on for long enough. So this goes outwards from the
-changed files, from importer to importer, and stops where it first meets tests. ``make test`` runs them all.
+changed files, from importer to importer, and stops where it first meets tests. ``make test-all`` runs them all.
 """
 
 import ast
@@ -9,6 +9,8 @@ import re
 import subprocess
 import sys
 from pathlib import Path
+
+import pytest
 
 from tests.conftest import ROOT
 
@@ -134,8 +136,9 @@ def main(since="main"):
         return 0
     print(f"Tests near to what has changed since {since}:", *tests, sep="\n  ", flush=True)
     command = ["-m", "pytest", "-q", "-n", "auto", "--dist", "loadfile", "--nbval-lax", "--nbval-current-env"]
-    command += ["-m", "not browser"]  # they look at the built book
-    return subprocess.run([sys.executable, *command, *map(str, tests)], cwd=ROOT).returncode
+    command += ["-m", "not (browser or built or exhaustive)"]  # the built book may be missing or older than the change
+    status = subprocess.run([sys.executable, *command, *map(str, tests)], cwd=ROOT).returncode
+    return 0 if status == pytest.ExitCode.NO_TESTS_COLLECTED else status
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Run the stages of `make test` or `make test-all`, and end with one line that sums them up.
+"""Run the stages of a test target of the Makefile, and end with one line that sums them up.
 
 ``python -m tests.support.stages "name=command" ...`` runs shell commands in turn, and stops at the first that fails.
 """

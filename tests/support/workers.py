@@ -6,6 +6,8 @@ from xdist.scheduler import LoadFileScheduling
 
 # Files that take a minute or more, the longest first: the last one to begin decides how long the other cores wait at the end.
 LONG = [
+    "tests/grading/test_commands.py",
+    "tests/book/test_commands.py",
     "tests/repo/test_commands.py",
     "tests/coursework/test_graders.py",
     "tests/experiments/test_reisizadeh_figure5.py",
