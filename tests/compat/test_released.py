@@ -5,14 +5,14 @@ import importlib
 import json
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 
+from dqlab import quantizers
 from dqlab._aliases import MOVED
-from tests.support.released import interface
+from dqlab.comparison import specs, timed
+from tests.support.released import RELEASES, interface, list_promised_modules
 
-RELEASES = sorted((Path(__file__).parent / "stored").glob("interface-*.json"))
 NOW = interface()
 
 
@@ -60,6 +60,16 @@ def test_released_examples_print_what_they_printed(release):
             module = importlib.import_module(name.rpartition(".")[0])
             runner.run(parser.get_doctest(follow_moves(kept[1]), dict(vars(module)), name, None, None))
     assert runner.summarize(verbose=False).failed == 0
+
+
+def test_a_release_freezes_new_public_names_but_no_new_internals(monkeypatch):
+    for module in (quantizers, timed, specs):  # in the reference; not in it; released as dqlab.recipes, without __all__
+        added = type("Added", (), {"__module__": f"{module.__name__}.added", "member": 1})
+        monkeypatch.setattr(module, "Added", added, raising=False)
+        if hasattr(module, "__all__"):
+            monkeypatch.setattr(module, "__all__", [*module.__all__, "Added"])
+    assert interface().keys() - NOW.keys() == {"dqlab.quantizers.Added", "dqlab.quantizers.Added.member"}
+    assert {name for name in list_promised_modules() if name.endswith(".added")} == {"dqlab.quantizers.added"}
 
 
 def test_breaks_are_seen():

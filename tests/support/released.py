@@ -1,6 +1,8 @@
 """What dqlab offers to programs: every public name with its parameters, and the examples of its docstring.
 
 `tests.support.release_files` stores it at a release, and tests compare every later state with it.
+A name is public if the library reference shows it. Internals that earlier releases stored stay in the interface; new
+ones do not enter it.
 """
 
 import doctest
@@ -8,10 +10,15 @@ import importlib
 import inspect
 import json
 import pkgutil
+import re
 import sys
+from pathlib import Path
 
 import dqlab
 from dqlab._aliases import MOVED
+
+ROOT = Path(__file__).parents[2]
+RELEASES = sorted((ROOT / "tests" / "compat" / "stored").glob("interface-*.json"))
 
 
 def public_modules():
@@ -58,21 +65,54 @@ def textual(example):
     return "\n".join([f">>> {first}", *(f"... {line}" for line in rest)]) + "\n" + example.want
 
 
-def interface():
-    """{name: [parameters, examples]} of functions and classes, and the names of everything else."""
-    kept = {}
+def read_released_names():
+    """The names in the interfaces of all releases."""
+    return {name for release in RELEASES for name in json.loads(release.read_text(encoding="utf8"))}
+
+
+def read_documented_modules():
+    """dqlab, and the modules that the library reference lists."""
+    pages = "\n".join(page.read_text(encoding="utf8") for page in (ROOT / "book" / "appendix").glob("*.md"))
+    blocks = re.findall(r"^```\{api\}\n(.*?)^```", pages, re.DOTALL | re.MULTILINE)
+    return {"dqlab", *" ".join(blocks).split()}
+
+
+def is_shown(module, name):
+    """Whether the reference of a module shows a name: one in its ``__all__``, or without that, one that it defines."""
+    if hasattr(module, "__all__"):
+        return name in module.__all__
+    return getattr(getattr(module, name), "__module__", None) == module.__name__
+
+
+def list_offered():
+    """Yield (full name, object, whether it is public) for all that `public_names` offer, internals included."""
+    documented = read_documented_modules()
     for path, module in public_names():
         names = getattr(module, "__all__", None) or [name for name in vars(module) if not name.startswith("_")]
         for name in names:
-            thing, key = getattr(module, name), f"{path}.{name}"
+            thing = getattr(module, name)
             home = getattr(thing, "__module__", None) or "dqlab"
-            if inspect.ismodule(thing) or not str(home).startswith("dqlab"):
-                continue
-            kept[key] = [parameters(thing), examples(thing)] if callable(thing) else []
-            if inspect.isclass(thing):
-                members = {n for n in dir(thing) if not n.startswith("_")} - {"count", "index"}
-                kept |= {f"{key}.{member}": [] for member in sorted(members)}
-    return kept
+            if not inspect.ismodule(thing) and str(home).startswith("dqlab"):
+                yield f"{path}.{name}", thing, path in documented and is_shown(module, name)
+
+
+def interface():
+    """{name: [parameters, examples]} of functions and classes, and the names of everything else."""
+    released = read_released_names()
+    found = {}
+    for name, thing, is_public in list_offered():
+        entries = {name: [parameters(thing), examples(thing)] if callable(thing) else []}
+        if inspect.isclass(thing):
+            members = {member for member in dir(thing) if not member.startswith("_")} - {"count", "index"}
+            entries |= {f"{name}.{member}": [] for member in sorted(members)}
+        found |= {key: entry for key, entry in entries.items() if is_public or key in released}
+    return found
+
+
+def list_promised_modules():
+    """The import paths that a release promises: those of the reference, and those that pickles of public objects name."""
+    homes = {thing.__module__ for _, thing, is_public in list_offered() if is_public and hasattr(thing, "__module__")}
+    return read_documented_modules() | homes
 
 
 if __name__ == "__main__":

@@ -47,9 +47,9 @@ def write_interface(stored: Path) -> None:
 
 
 def add_modules(path: Path) -> None:
-    files = (file.relative_to(PACKAGE.parent).with_suffix("") for file in PACKAGE.rglob("*.py"))
-    importable = (file for file in files if not {"visible_tests", "__main__"} & set(file.parts))
-    names = {".".join(file.parts).removesuffix(".__init__") for file in importable}
+    from ..released import list_promised_modules
+
+    names = list_promised_modules()
     earlier = json.loads(path.read_text(encoding="utf8")) if path.exists() else []
     path.write_text(json.dumps(sorted(names.union(earlier)), indent=0) + "\n", encoding="utf8")
 
