@@ -1,6 +1,7 @@
 """The directive ``cheat-sheet``: every method with its rate, every quantizer with its bits, each number computed by dqlab when the book is built.
 
-What a row says in words and in TeX stands here; a test asks for a row for every public method and quantizer.
+The methods' rows are here, and a test asks for one for every public method. The quantizers' rows come from their
+records in ``tests/support/records``.
 """
 
 from __future__ import annotations
@@ -8,6 +9,7 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any, NamedTuple
 
 import uncompiled
@@ -16,6 +18,7 @@ from docutils.statemachine import StringList
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
+TABLE = Path(__file__).resolve().parents[2] / "tests" / "support" / "records" / "table.py"
 KAPPA, DIM, RATE = 10.0, 1024, 8
 WORKERS, KEPT = 10, 0.1  # how many share a model, and the part of the coordinates that TopK and RandK send
 
@@ -94,69 +97,24 @@ def methods() -> dict[str, list[Method]]:
     }  # fmt: skip
 
 
-def quantizers() -> list[tuple[Any, str, str]]:
-    """An instance of every quantizer, what it does, and its bits as a formula."""
-    from dqlab import quantizers as q
-    from dqlab import stream
+def describe_quantizers() -> dict[str, list[str]]:
+    """The cells of every quantizer's row, by its name: what it does, its bits as a formula, and those of an instance."""
+    from dqlab.quantizers import nbits
+    from tests.support.records import RECORDS
 
-    few = int(KEPT * DIM)
-    return [
-        (q.Identity(DIM), "float64", "64d"),
-        (q.Float32(DIM), "float32", "32d"),
-        (q.UniformScalar(2**RATE, DIM), "$K$ equal cells per coordinate", r"d\log_2K"),
-        (q.InTurns(0.1, DIM), "some coordinates at a time", "Rd"),
-        (q.Lattice("E8", 4, DIM), "nearest lattice point, modulo $s$ times the lattice", r"d\log_2s"),
-        (q.Lattice("E8", 2, shape="ball"), "nearest lattice point in a ball, $d=8$", r"\log_2N"),
-        (q.Codebook(stream(0, "points").uniform(-1, 1, (64, 2)), covering_radius=1.5), "nearest of $N$ points, $d=2$", r"\log_2N"),
-        (q.Grid(0.01, DIM, 1.0), "random rounding to a grid", r"d\log_2N"),
-        (q.CoordinateUniform(1.0, 63, DIM), "CUQ: random rounding to $k$ levels", r"d\log_2(k+1)"),
-        (q.LowPrecision(8, DIM), "QSGD: random rounding, and the norm", r"d\log_2(2s+1)+32"),
-        (q.RATQ(1.0, DIM), "random rotation, a range for a few coordinates", "4d"),
-        (q.SubsampledRATQ(1.0, DIM, 500), "the same for a part of the coordinates", r"\le r"),
-        (q.SimQ(1.0, DIM), "one corner of the simplex, at random", r"\log_2(2d+1)"),
-        (q.SimQPlus(1.0, DIM, 32), "$k$ corners, sent as what they add up to", r"\log_2D(d,k)"),
-        (q.SystematicSimQ(1.0, DIM, 32), "$k$ equally spaced draws: less variance", r"\log_2D(d,k)"),
-        (q.SketchedSimQ(1.0, DIM, 1), "one corner in any number of bits", r"r\ge1"),
-        (q.SplitLq(1.0, DIM, 3.0), "few large coordinates, many small ones", r"O(d)"),
-        (q.GainShape(q.AGUQ(0.4, 4, 7), q.RATQ(1.0, DIM)), "length and direction apart", r"4d+O(1)"),
-        (q.AGUQ(0.4, 4, 7), "a length, in growing ranges", r"\log_2h+\log_2(k+1)"),
-        (q.UniformGain(bound=1.0, top=20.0, levels=7), "a length, in one range", r"\log_2(k+1)"),
-        (q.Natural(DIM), "the nearest powers of two, at random", "9d"),
-        (q.TernGrad(DIM), "$-s$, 0 or $s$, at random", "2d+32"),
-        (q.Threshold(DIM), "$-s$, 0 or $s$, at their best", "2d+32"),
-        (q.ScaledSign(DIM), "signs, and the mean magnitude", "d+32"),
-        (q.TopK(few, DIM), "the $k$ largest coordinates", r"32k+\log_2\binom dk"),
-        (q.RandK(few, DIM), "$k$ random coordinates", "32k"),
-        (q.QuantizedTopK(few, DIM), "the $k$ largest, $b=4$ bits each", r"k(b+\log_2\frac dk+O(1))"),
-        (q.Eden(2, DIM), "rotation and Lloyd-Max levels, $b=2$", "bd+32"),
-        (q.Trellis(2, DIM), "rotation and a trellis code, $b=2$", "bd+32"),
-        (q.EntropyCoded(2, DIM), "one step size and an entropy coder, $b=2$", r"\le bd"),
-        (q.EliasQSGD(7, DIM), "QSGD with buckets and Elias codes; the worst case", r"O(d\log s)"),
-        (q.Blockwise(q.ScaledSign(256), DIM), "any quantizer, with one scale per block", r"\text{sum over blocks}"),
-        (q.Float16(DIM), "float16, with a common exponent", "16d+O(1)"),
-        (q.BFloat16(DIM), "bfloat16, with a common exponent", "16d+O(1)"),
-        (q.FP8(DIM), "8-bit floats, E4M3 or E5M2", "8d+O(1)"),
-        (q.MXFP4(DIM), "4-bit floats, a power of two per 32", "4.25d+O(1)"),
-        (q.NVFP4(DIM), "4-bit floats, an 8-bit scale per 16", "4.5d+O(1)"),
-    ]  # fmt: skip
+    rows = {}
+    for cls, record in RECORDS.items():
+        quantizer = record.build(record.shown)
+        bits = int(nbits(quantizer))
+        each = f" ({bits / quantizer.dim:.2g} each)" if quantizer.dim > 1 else ""
+        rows[cls.__name__] = [record.summary, f"${record.bits}$", f"{bits:,}{each}"]
+    return rows
 
 
 def figures() -> dict[str, dict[str, Any]]:
-    """The numbers: a method's rate, and a quantizer's bits and dimension."""
-    from dqlab.quantizers import nbits
-
+    """What dqlab computes: the methods' rates, and the quantizers' rows."""
     rates = {row.name: float(row.example()) for rows in methods().values() for row in rows if row.example}
-    return {
-        "rates": rates,
-        "bits": {kind(one): [int(nbits(one)), getattr(one, "dim", 1)] for one, _, _ in quantizers()},
-    }
-
-
-def kind(quantizer: Any) -> str:
-    """The name of its public class; without compilation `Blockwise` is a subclass."""
-    from dqlab import quantizers
-
-    return next(cls.__name__ for cls in type(quantizer).__mro__ if cls.__name__ in quantizers.__all__)
+    return {"rates": rates, "quantizers": describe_quantizers()}
 
 
 def measured() -> dict[str, dict[str, Any]]:
@@ -180,10 +138,8 @@ def lines(known: dict[str, dict[str, Any]]) -> list[str]:
             found.append(f"| `{row.name}` | {row.words} | {formula(row.rate)} | {example} |")
         found.append("")
     found += ["| Quantizer | | bits | example |", "|---|---|---|---|"]
-    for quantizer, words, length in quantizers():
-        bits, dim = known["bits"][kind(quantizer)]
-        each = f" ({bits / dim:.2g} each)" if dim > 1 else ""
-        found.append(f"| `{kind(quantizer)}` | {words} | ${length}$ | {bits:,}{each} |")
+    for name, cells in known["quantizers"].items():
+        found.append(f"| `{name}` | {' | '.join(cells)} |")
     return found
 
 
@@ -191,6 +147,7 @@ class CheatSheet(SphinxDirective):
     """All tables, small enough for two printed pages."""
 
     def run(self) -> list[nodes.Node]:
+        self.env.note_dependency(str(TABLE))
         box = nodes.container(classes=["dq-cheat-sheet"])
         self.state.nested_parse(StringList(lines(measured()), "cheat-sheet"), self.content_offset, box)
         return [box]

@@ -169,7 +169,7 @@ def test_the_cheat_sheet_has_every_method_and_quantizer():
     classes = {name for name in algorithms.__all__ if name[0].isupper() and not name.endswith("Run")}
     classes -= {"ALGORITHMS", "METHODS", "FedAvg"}  # the last is an alias
     assert shown == set(algorithms.ALGORITHMS) | classes
-    known = {cheat_sheet.kind(one) for one, _, _ in cheat_sheet.quantizers()}
+    known = set(cheat_sheet.describe_quantizers())
     functions = {"DecimalGrid", "Lattice"}  # they make a Grid, and a Voronoi or a Ball
     assert known == {name for name in quantizers.__all__ if name[0].isupper()} - functions - {"CUQ", "QSGD"}  # aliases
 

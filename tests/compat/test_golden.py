@@ -1,36 +1,50 @@
-"""Golden messages: the bit stream of every scheme stays what it is. A change here is a breaking release."""
+"""Golden messages: what a stored message decodes to never changes. Nor does an encoder's output, unless it searches."""
 
 import json
-from pathlib import Path
 
 import numpy as np
 import pytest
 
 from dqlab import bits, quantizers
-from tests.support.examples import registered
-from tests.support.golden import LONG, example, hexadecimal, masked, record, record_masked, schemes
+from tests.support import golden
+from tests.support.golden import FOLDER, GOLDEN, masked, record_masked
+from tests.support.records import RECORDS
 
-FOLDER = Path(__file__).parent / "golden"
-MESSAGES = json.loads((FOLDER / "messages.json").read_text())
+MESSAGES = golden.read_entries()
 CODES = json.loads((FOLDER / "codes.json").read_text())
 MASKED = json.loads((FOLDER / "masked.json").read_text())
 
 
 def test_every_registered_scheme_has_a_golden_message():
-    assert {quantizers.encode.class_of(q) for q in schemes().values()} == set(registered(quantizers.encode))
-    assert set(MESSAGES) == set(schemes())
+    assert not GOLDEN.keys() - MESSAGES.keys(), "store these messages: python -m tests.support.golden"
+    assert not MESSAGES.keys() - GOLDEN.keys(), "restore these golden instances in tests/support/records/table.py"
+    assert len(GOLDEN) == sum(len(record.golden) for record in RECORDS.values()), "two records use the same name"
+    for name, record in GOLDEN.items():
+        assert quantizers.encode.class_of(golden.build_scheme(name)) is record.cls, name
 
 
 @pytest.mark.parametrize("name", MESSAGES)
-def test_messages_are_what_they_were(name):
-    kept, quantizer = MESSAGES[name], schemes()[name]
-    if quantizer.dim > LONG:
-        assert record(quantizer, example(name, quantizer, kept["scale"]), kept["scale"]) == kept
+def test_stored_messages_decode_to_what_they_did(name):
+    golden.check_decoder(name)
+
+
+@pytest.mark.parametrize("name", MESSAGES)
+def test_messages_are_what_they_were_or_as_good_after_a_search(name):
+    golden.check_encoder(name)
+
+
+@pytest.mark.parametrize(("rate", "complaint"), [(1.49, None), (1.25, "squared error"), (1.6, "exceed the limit")])
+def test_a_search_may_change_its_message_but_not_get_worse(rate, complaint, monkeypatch):
+    """An encoder that aims at another rate than 1.5 stands in for another search."""
+    name = "EntropyCoded-biased"
+    other = quantizers.send(golden.build_scheme(name)._replace(bits=rate), golden.read_input(name), golden.SCALE)
+    assert other.to_bytes() != golden.read_message(name).to_bytes()
+    monkeypatch.setattr(quantizers, "send", lambda *arguments: other)
+    if complaint is None:
+        golden.check_encoder(name)
         return
-    u = np.array([float.fromhex(v) for v in kept["input"]])
-    assert record(quantizer, u, kept["scale"]) == kept
-    message = bits.Message.from_bytes(bytes.fromhex(kept["message"]), kept["nbits"])
-    assert hexadecimal(quantizers.receive(quantizer, message, kept["scale"])) == kept["received"]
+    with pytest.raises(AssertionError, match=complaint):
+        golden.check_encoder(name)
 
 
 @pytest.mark.parametrize("name", CODES)

@@ -11,7 +11,7 @@ from dqlab.testing import inputs
 from tests.support.examples import QUANTIZERS, quantizer
 
 OWN = [cls for cls in dqq.quantize_rows.classes if cls is not object]
-CASES = [(cls, which) for cls in OWN for which in range(len(QUANTIZERS[cls]))] + [(dqq.UniformScalar, 2)]
+CASES = [(cls, which) for cls in OWN for which in range(len(QUANTIZERS.get(cls, ())))] + [(dqq.UniformScalar, 2)]
 
 
 def one_by_one(q, U, scale, seed):

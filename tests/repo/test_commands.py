@@ -30,6 +30,10 @@ NOT_RUN = {
     "runs once per release; tests/compat/test_release_files.py checks its result": [
         "python -m tests.support.release_files tests/compat/stored/release-0.3"
     ],
+    "publishes a release, and needs a remote": ["git tag v0.3.0", "git push origin v0.3.0"],
+    "needs the new quantizer; tests/repo/test_contributing.py adds it and runs this": [
+        ".venv/bin/python -m pytest tests/quantizers tests/compat/test_golden.py -k HalfSign"
+    ],
     "the guide says not to use it": ["otter grade"],
     "changes the system, and needs root and a network": [
         "apt-get install bubblewrap",

@@ -1,6 +1,5 @@
 """What depends most on the versions of numba and ipywidgets. `.ci/lowest.py --smoke` runs this with the lowest ones."""
 
-import json
 import os
 import re
 import subprocess
@@ -13,10 +12,10 @@ from IPython.core.formatters import DisplayFormatter
 from dqlab import explore, workbench
 from dqlab.workbench import live
 from tests.conftest import ROOT
-from tests.support.golden import FOLDER, example, record, schemes
+from tests.support import golden
 
 VIEW = "application/vnd.jupyter.widget-view+json"
-SCHEMES = schemes()
+SCHEMES = {name: golden.build_scheme(name) for name in golden.GOLDEN}
 LONGEST = {type(SCHEMES[name]): name for name in sorted(SCHEMES, key=lambda name: SCHEMES[name].dim)}
 
 
@@ -42,8 +41,8 @@ def test_the_readme_examples_with_an_empty_and_a_full_cache(tmp_path):
 @pytest.mark.parametrize("name", LONGEST.values())
 def test_one_message_per_quantizer(name):
     """The longest of its golden messages, which is the most likely to reach the vector loops."""
-    golden = json.loads((FOLDER / "messages.json").read_text())[name]
-    assert record(SCHEMES[name], example(name, SCHEMES[name], golden["scale"]), golden["scale"]) == golden
+    golden.check_decoder(name)
+    golden.check_encoder(name)
 
 
 def test_a_cached_caller_of_a_parallel_kernel_starts_the_threads(tmp_path):

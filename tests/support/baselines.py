@@ -1,4 +1,4 @@
-"""Naive references for the baselines (low-precision floats, QSGD, quantized top-k, blocks), and their examples."""
+"""Naive references for the baselines (low-precision floats, QSGD, quantized top-k, blocks), and checks of them."""
 
 import math
 
@@ -9,11 +9,10 @@ import pytest
 from dqlab import quantizers as dqq
 from dqlab.bits import DecodeError, Message
 from dqlab.quantizers.blockwise import Blockwise
-from dqlab.quantizers.elias_qsgd import EliasQSGD
-from dqlab.quantizers.floats import FP8, BFloat16, Float16
-from dqlab.quantizers.fp4 import MXFP4, NVFP4
-from dqlab.quantizers.quantized_top_k import QuantizedTopK
+from dqlab.quantizers.floats import FP8, Float16
+from dqlab.quantizers.fp4 import MXFP4
 from dqlab.streams import key, stream, words
+from tests.support.records import find_record
 
 SINGLE = float(np.finfo(np.float32).max)
 FP8_TYPES = {"e4m3": ml_dtypes.float8_e4m3fn, "e5m2": ml_dtypes.float8_e5m2}
@@ -137,50 +136,9 @@ def quantize_blocks(q, u, scale, shared=0):
     return scale * np.ldexp(rows.ravel()[: q.dim], exponent)
 
 
-EXAMPLES = {
-    Float16: [(1,), (70, True)],
-    BFloat16: [(9,), (70, True)],
-    FP8: [(1,), (70, "e5m2"), (33, "e4m3", True)],
-    MXFP4: [(1,), (70,), (33, True)],
-    NVFP4: [(1,), (70,), (33, True)],
-    EliasQSGD: [(1, 1), (7, 70, 16), (300, 33)],
-    QuantizedTopK: [(1, 1, 32), (3, 9, 1), (20, 130)],
-    Blockwise: [(dqq.ScaledSign(8), 21), (dqq.LowPrecision(3, 16), 70), (dqq.UniformScalar(5, 4), 9)],
-}
-ORACLES = {
-    Float16: cast_scaled,
-    BFloat16: cast_scaled,
-    FP8: cast_scaled,
-    MXFP4: cast_in_blocks,
-    NVFP4: cast_in_blocks,
-    EliasQSGD: quantize_buckets,
-    QuantizedTopK: quantize_largest,
-    Blockwise: quantize_blocks,
-}
-GOLDEN = {
-    "Float16": Float16(33),
-    "BFloat16-stochastic": BFloat16(33, stochastic=True),
-    "FP8-e4m3": FP8(70),
-    "FP8-e5m2-stochastic": FP8(1024 + 5, "e5m2", stochastic=True),
-    "MXFP4": MXFP4(71),
-    "MXFP4-stochastic": MXFP4(71, stochastic=True),
-    "NVFP4": NVFP4(1024 + 5),
-    "NVFP4-stochastic": NVFP4(71, stochastic=True),
-    "EliasQSGD-7": EliasQSGD(7, 70, 31),
-    "EliasQSGD-3000": EliasQSGD(3000, 70),
-    "QuantizedTopK-1": QuantizedTopK(7, 70, 1),
-    "QuantizedTopK-4": QuantizedTopK(7, 70),
-    "QuantizedTopK-32": QuantizedTopK(7, 70, 32),
-    "Blockwise-ScaledSign": Blockwise(dqq.ScaledSign(16), 70),
-    "Blockwise-UniformScalar": Blockwise(dqq.UniformScalar(16, 16), 70),
-    "Blockwise-RandK": Blockwise(dqq.RandK(2, 16), 70),
-    "Blockwise-EliasQSGD": Blockwise(EliasQSGD(3, 16), 70),
-}
-
-
 def assert_matches_reference(q):
     """On heavy-tailed vectors, and on such with many zeros."""
-    rng, reference = stream(0, "reference"), ORACLES[Blockwise if isinstance(q, Blockwise) else type(q)]
+    rng, reference = stream(0, "reference"), find_record(Blockwise if isinstance(q, Blockwise) else type(q)).reference
     for scale, density in (1.0, 1.0), (0.013, 1.0), (250.0, 0.1):
         u = scale * rng.standard_t(2, q.dim) * (rng.random(q.dim) < density)
         arrived = dqq.receive(q, dqq.send(q, u, scale, stream(0, "encode")), scale)

@@ -1,79 +1,22 @@
 """One instance or more of every registered quantizer and problem: what the contract suites run over."""
 
-import re
-import sys
 from functools import cache
 
 import numpy as np
 
 from dqlab import problems, quantizers, streams
-from tests.support import baselines, rotated
+from tests.support.records import RECORDS, find_record, registered
 
-QUANTIZERS = {
-    quantizers.UniformScalar: [(1, 5), (2, 1), (3, 5), (16, 9), (7, 130), (64, 200), (1000, 3)],
-    quantizers.Codebook: ["line", "hexagonal", "random"],
-    quantizers.Identity: [(1,), (7,)],
-    quantizers.Voronoi: [("E8", 3, 24), ("D4", 2.6, 8), ("A2", 4, 6), ("Z3", 3.2, 6), ("Leech", 3)],
-    quantizers.Ball: [("Z5", 2), ("E8", 2), ("A4*", 2.5), ("Z40", 1.5), ("Leech", 2)],
-    quantizers.InTurns: [(0.5, 9), (1.0, 5), (2.3, 70), (0.02, 130)],
-    quantizers.SimQ: [(1.5, 1), (3.0, 5), (6.0, 33)],
-    quantizers.SimQPlus: [(1.5, 1, 3), (3.0, 5, 4), (3.0, 5, 4, False), (5.5, 29, 40), (5.5, 29, 3, False)],
-    quantizers.SystematicSimQ: [(1.5, 1, 3), (3.0, 5, 4, False), (5.5, 29, 40)],
-    quantizers.SketchedSimQ: [(1.5, 1, 1), (3.0, 5, 4), (6.0, 33, 2)],
-    quantizers.CoordinateUniform: [(1.0, 7, 1), (1.5, 3, 9), (1.0, 5, 130), (2.0, 301, 70)],
-    quantizers.AGUQ: [(0.7, 4, 7), (0.3, 5, 6, 3.0), (1.2, 1, 2)],
-    quantizers.UniformGain: [(1.0, 3.0, 5), (1.0, 1.7, 100)],
-    quantizers.GainShape: ["RATQ", "SimQ+"],
-    quantizers.SplitLq: [(1.0, 1, 3.0), (1.0, 9, 3.0), (1.5, 26, 2.1), (1.0, 6, float("inf")), (1.0, 40, 2.2, True)],
-    quantizers.ScaledSign: [(1,), (5,), (70,)],
-    quantizers.RATQ: [(1.5, 1), (1.0, 3), (1.5, 5), (1.0, 64), (1.0, 9, 5, 3)],
-    quantizers.SubsampledRATQ: [(1.5, 1, 3), (1.0, 6, 12), (1.0, 64, 320), (1.5, 33, 200)],
-    quantizers.Grid: [(0.25, 1, 1.0), (0.4, 9, 1.5), (0.001, 70, 2.0), (1 / 3, 130, 1.0)],
-    quantizers.LowPrecision: [(1, 1), (2, 9), (64, 130), (300, 70)],
-    quantizers.TernGrad: [(1,), (9,), (130, "l2"), (70, "max", 1.5), (33, "l2", 1.0, (20, 13))],
-    quantizers.Threshold: [(1,), (9,), (130, "gaussian"), (33, "exact", (20, 13))],
-    quantizers.Float32: [(1,), (9,)],
-    quantizers.TopK: [(1, 1), (3, 9), (20, 130), (5, 5)],
-    quantizers.RandK: [(1, 1), (3, 9), (20, 130), (5, 5)],
-    quantizers.Natural: [(1,), (9,), (130,)],
-    quantizers.EntropyCoded: [(2, 5), (4, 130), (6, 70, False)],
-    **rotated.EXAMPLES,
-    **baselines.EXAMPLES,
-}
-SHAPED = {
-    "RATQ": lambda: quantizers.GainShape(quantizers.AGUQ(0.4, 4, 7), quantizers.RATQ(1.0, 5)),
-    "SimQ+": lambda: quantizers.GainShape(
-        quantizers.UniformGain(1.0, 3.0, 5), quantizers.SimQPlus.for_norm(1.0, 7, p=3), order=1.5
-    ),
-}
+QUANTIZERS = {cls: record.examples for cls, record in RECORDS.items()}
+# A class without a record has no cases. One test of tests/quantizers/test_contract.py reports it.
+CASES = [(cls, which) for cls in registered(quantizers.encode) for which in range(len(QUANTIZERS.get(cls, ())))]
 
 
 @cache
 def quantizer(cls, which):
     """Example number `which` of a class."""
-    recipe = QUANTIZERS[cls][which]
-    if cls is quantizers.GainShape:
-        return SHAPED[recipe]()
-    if cls in (quantizers.Voronoi, quantizers.Ball):
-        return quantizers.Lattice(*recipe, shape=cls.__name__.lower())
-    if cls is not quantizers.Codebook:
-        return cls(*recipe)
-    if recipe == "line":
-        return cls([[-0.7], [0.1], [0.75]])
-    if recipe == "hexagonal":
-        return cls.hexagonal(19)
-    return cls(streams.stream(3, "codebook").uniform(-0.8, 0.8, (33, 3)))
-
-
-def registered(verb):
-    """The classes of the library that have a kernel of their own for a verb. Those of one experiment answer to its tests."""
-    own = [cls for cls in verb.classes if re.match(r"dqlab\.(?!experiments\.)", cls.__module__)]
-    return [
-        cls for cls in own if getattr(sys.modules[cls.__module__], cls.__qualname__, None) is cls
-    ]  # no docstring's example
-
-
-CASES = [(cls, which) for cls in registered(quantizers.encode) for which in range(len(QUANTIZERS[cls]))]
+    record = find_record(cls)
+    return record.build(record.examples[which])
 
 
 PROBLEMS = {

@@ -1,91 +1,40 @@
-"""Add the golden messages of new schemes: `python -m tests.support.golden`. Stored messages are never rewritten."""
+"""Golden messages: `python -m tests.support.golden` adds those of new records, and never rewrites a stored one.
+
+``messages.json`` has the input, the message and the decoded vector of every instance. For a long vector it has their
+digests, and the message is a file in ``long``.
+"""
 
 import hashlib
 import json
 import math
+import sys
+import warnings
+from functools import cache
 from pathlib import Path
 
 import numpy as np
 
 from dqlab import bits, quantizers, streams
-from tests.support import baselines, rotated
+from tests.support.records import RECORDS, check_records
 
 FOLDER = Path(__file__).parents[1] / "compat" / "golden"
 LONG = 1000  # coordinates of which digests are kept, instead of every one
+SCALE = 0.75  # of new messages
+# Another step size or dither changes a squared error over d coordinates by chance: by about 1.3 / sqrt(d) of it.
+CHANCE = 4.0  # three such deviations
+GOLDEN = {name: record for record in RECORDS.values() for name in record.golden}
 
 
-def schemes():
-    """The instances whose messages are kept."""
-    return {
-        "UniformScalar-1": quantizers.UniformScalar(1, 5),
-        "UniformScalar-2": quantizers.UniformScalar(2, 70),
-        "UniformScalar-3": quantizers.UniformScalar(3, 70),
-        "UniformScalar-16": quantizers.UniformScalar(16, 33),
-        "UniformScalar-16-blocks": quantizers.UniformScalar(16, 4096 + 5),
-        "UniformScalar-1000": quantizers.UniformScalar(1000, 130),
-        "Codebook": quantizers.Codebook([[-0.5, 0.1], [0.5, 0.0], [0.0, 0.8]], covering_radius=1.5),
-        "InTurns-half": quantizers.InTurns(0.5, 33),
-        "InTurns-3-levels": quantizers.InTurns(1.5, 33),
-        "Identity": quantizers.Identity(3),
-        "Voronoi-Z": quantizers.Lattice("Z1", 3.5, 9),
-        "Voronoi-A2": quantizers.Lattice("A2", 3, 8),
-        "Voronoi-D4": quantizers.Lattice("D4", 3, 12),
-        "Voronoi-E8": quantizers.Lattice("E8", 3.4, 24),
-        "Voronoi-Leech": quantizers.Lattice("Leech", 3, 48),
-        "Ball-Leech": quantizers.Lattice("Leech", 2.5, shape="ball"),
-        "Ball-Z": quantizers.Lattice("Z30", 2.2, shape="ball"),
-        "Ball-A5*": quantizers.Lattice("A5*", 3, shape="ball"),
-        "Ball-E8": quantizers.Lattice("E8", 3, shape="ball"),
-        "SimQ": quantizers.SimQ(4.0, 5),
-        "SimQPlus-joint": quantizers.SimQPlus(8.0, 9, 6),
-        "SimQPlus-type": quantizers.SimQPlus(8.0, 9, 6, joint=False),
-        "SystematicSimQ-joint": quantizers.SystematicSimQ(8.0, 9, 9),
-        "SystematicSimQ-type": quantizers.SystematicSimQ(8.0, 9, 6, joint=False),
-        "SketchedSimQ-3": quantizers.SketchedSimQ(4.0, 9, 3),
-        "SketchedSimQ-all": quantizers.SketchedSimQ(4.0, 9, 5),
-        "CoordinateUniform-7": quantizers.CoordinateUniform(0.7, 7, 33),
-        "CoordinateUniform-12-blocks": quantizers.CoordinateUniform(0.7, 12, 4096 + 5),
-        "CoordinateUniform-300": quantizers.CoordinateUniform(0.7, 300, 70),
-        "AGUQ": quantizers.AGUQ(0.1, 15, 7),
-        "UniformGain": quantizers.UniformGain(1.0, 2.0, 100),
-        "GainShape-RATQ": quantizers.GainShape(quantizers.AGUQ(0.1, 15, 7), quantizers.RATQ(1.0, 20)),
-        "GainShape-SimQPlus": quantizers.GainShape(
-            quantizers.UniformGain(1.0, 4.0, 5), quantizers.SimQPlus.for_norm(1.0, 9, p=3), order=1.5
-        ),
-        "SplitLq-3": quantizers.SplitLq(1.0, 40, 3.0),
-        "SplitLq-sharp": quantizers.SplitLq(1.0, 70, 2.3, sharp=True),
-        "SplitLq-inf": quantizers.SplitLq(1.0, 9, float("inf")),
-        "ScaledSign": quantizers.ScaledSign(70),
-        "TopK": quantizers.TopK(7, 70),
-        "RandK": quantizers.RandK(7, 70),
-        "Natural": quantizers.Natural(70),
-        "RATQ-64": quantizers.RATQ(1.0, 64),
-        "RATQ-padded": quantizers.RATQ(1.0, 70),
-        "RATQ-5-levels": quantizers.RATQ(1.0, 5, levels=5, block=3),
-        "RATQ-blocks": quantizers.RATQ(1.0, 8192),
-        "SubsampledRATQ": quantizers.SubsampledRATQ(1.0, 70, 200),
-        "Grid-quarters": quantizers.Grid(0.25, 33, 1.0),
-        "Grid-3-digits": quantizers.Grid(0.001, 70, 0.75),
-        "Grid-2-digits-blocks": quantizers.Grid(0.01, 4096 + 5, 1.0),
-        "LowPrecision-1": quantizers.LowPrecision(1, 9),
-        "LowPrecision-64": quantizers.LowPrecision(64, 33),
-        "LowPrecision-300-blocks": quantizers.LowPrecision(300, 4096 + 5),
-        "TernGrad-max": quantizers.TernGrad(33),
-        "TernGrad-l2-blocks": quantizers.TernGrad(4096 + 5, "l2"),
-        "TernGrad-clipped": quantizers.TernGrad(70, "max", 1.5),
-        "TernGrad-l2-clipped-tensors": quantizers.TernGrad(21, "l2", 1.0, (9, 12)),
-        "Threshold-exact": quantizers.Threshold(33),
-        "Threshold-exact-blocks": quantizers.Threshold(4096 + 5),
-        "Threshold-gaussian": quantizers.Threshold(70, "gaussian"),
-        "Threshold-tensors": quantizers.Threshold(21, "exact", (9, 12)),
-        "Float32": quantizers.Float32(9),
-        "EntropyCoded-short": quantizers.EntropyCoded(2, 33),
-        "EntropyCoded-half": quantizers.EntropyCoded(0.5, 5000),
-        "EntropyCoded-chunks": quantizers.EntropyCoded(8, 2**16 + 5000),
-        "EntropyCoded-biased": quantizers.EntropyCoded(1.5, 5000, unbiased=False),
-        **rotated.GOLDEN,
-        **baselines.GOLDEN,
-    }
+@cache
+def build_scheme(name):
+    """The instance that sends a golden message."""
+    return GOLDEN[name].build(GOLDEN[name].golden[name])
+
+
+@cache
+def read_entries():
+    """The stored entries of ``messages.json``, by name."""
+    return json.loads((FOLDER / "messages.json").read_text())
 
 
 def codes():
@@ -138,15 +87,80 @@ def example(name, quantizer, scale):
     return u
 
 
-def record(quantizer, u, scale):
-    """What a scheme does with a vector: its message and the vector received, in hexadecimal, or of a long one their digests."""
-    message = quantizers.send(quantizer, u, scale)
-    received = quantizers.receive(quantizer, message, scale)
+def describe_vector(vector):
+    """A vector as it is stored: all its digits, or a digest if it is long."""
+    return digest(vector) if vector.size > LONG else hexadecimal(vector)
+
+
+def read_input(name):
+    """The vector of a stored message."""
+    entry = read_entries()[name]
+    quantizer = build_scheme(name)
+    if quantizer.dim <= LONG:
+        return np.array([float.fromhex(value) for value in entry["input"]])
+    u = example(name, quantizer, entry["scale"])
+    assert digest(u) == entry["input"], f"{name}: the input is not the stored one"
+    return u
+
+
+def read_message(name):
+    """A stored message."""
+    entry = read_entries()[name]
+    if build_scheme(name).dim <= LONG:
+        return bits.Message.from_bytes(bytes.fromhex(entry["message"]), entry["nbits"])
+    message = bits.Message.from_bytes((FOLDER / "long" / f"{name}.bin").read_bytes(), entry["nbits"])
+    assert digest(message.words) == entry["message"], f"{name}: the file is not the stored message"
+    return message
+
+
+def check_decoder(name):
+    """A stored message decodes to the stored vector, bit for bit."""
+    entry = read_entries()[name]
+    received = quantizers.receive(build_scheme(name), read_message(name), entry["scale"])
+    assert describe_vector(received) == entry["received"], f"{name}: the stored message decodes to another vector"
+
+
+def check_encoder(name):
+    """The encoder sends the stored message. One that searches may send another that fits and is as accurate."""
+    quantizer = build_scheme(name)
+    scale = read_entries()[name]["scale"]
+    u = read_input(name)
+    stored = read_message(name)
+    sent = quantizers.send(quantizer, u, scale)
+    if not GOLDEN[name].searches:
+        assert sent.nbits == stored.nbits, f"{name}: {sent.nbits} bits, but {stored.nbits} are stored"
+        assert sent.to_bytes() == stored.to_bytes(), f"{name}: the encoder sends another message than the stored one"
+        return
+    limit = quantizers.nbits(quantizer)
+    assert sent.nbits <= limit, f"{name}: {sent.nbits} bits exceed the limit of {limit}"
+    error = np.sum((quantizers.receive(quantizer, sent, scale) - u) ** 2)
+    stored_error = np.sum((quantizers.receive(quantizer, stored, scale) - u) ** 2)
+    allowed = stored_error * (1 + CHANCE / math.sqrt(u.size))
+    assert error <= allowed, f"{name}: the squared error is {error:.4g}, but the stored message's is {stored_error:.4g}"
+
+
+def store_message(name):
+    """Send the example of a golden instance, and return its entry. A long message is written to its file."""
+    quantizer = build_scheme(name)
+    u = example(name, quantizer, SCALE)
+    message = quantizers.send(quantizer, u, SCALE)
     if u.size > LONG:
-        kept = {"input": digest(u), "message": digest(message.words), "received": digest(received)}
-    else:
-        kept = {"input": hexadecimal(u), "message": message.to_bytes().hex(), "received": hexadecimal(received)}
-    return {"scale": scale, "nbits": message.nbits} | kept
+        (FOLDER / "long" / f"{name}.bin").write_bytes(message.to_bytes())
+    return {
+        "scale": SCALE,
+        "nbits": message.nbits,
+        "input": describe_vector(u),
+        "message": digest(message.words) if u.size > LONG else message.to_bytes().hex(),
+        "received": describe_vector(quantizers.receive(quantizer, message, SCALE)),
+    }
+
+
+def pack_codes(name):
+    """The entry of one of `codes`."""
+    function, values, argument = codes()[name]
+    message = getattr(bits, function)(np.array(values), argument)
+    entry = {"function": function, "codes": values, "argument": argument}
+    return entry | {"nbits": message.nbits, "message": message.to_bytes().hex()}
 
 
 def hexadecimal(values):
@@ -164,20 +178,25 @@ def lines(kept):
     return "{\n" + ",\n".join(f"{json.dumps(name)}: {json.dumps(entry)}" for name, entry in kept.items()) + "\n}\n"
 
 
-def add_new(name, entries):
+def add_new(file, names, make_entry):
     """Append to a file the entries that it lacks."""
-    stored = json.loads((FOLDER / name).read_text())
-    (FOLDER / name).write_text(lines(stored | {key: entries[key] for key in entries if key not in stored}))
+    stored = json.loads((FOLDER / file).read_text())
+    new = {name: make_entry(name) for name in names if name not in stored}
+    if new:
+        (FOLDER / file).write_text(lines(stored | new))
+        print(f"Added to {file}:", ", ".join(new))
+
+
+def main():
+    warnings.filterwarnings("ignore", ".*make the same random draw")  # golden messages must repeat their draws
+    try:
+        check_records()
+    except (LookupError, ValueError) as error:
+        sys.exit(str(error))
+    add_new("messages.json", GOLDEN, store_message)
+    add_new("codes.json", codes(), pack_codes)
+    add_new("masked.json", masked(), lambda name: record_masked(name, *masked()[name]))
 
 
 if __name__ == "__main__":
-    scale = 0.75
-    kept = {name: record(q, example(name, q, scale), scale) for name, q in schemes().items()}
-    add_new("messages.json", kept)
-    packed = {}
-    for name, (function, values, argument) in codes().items():
-        message = getattr(bits, function)(np.array(values), argument)
-        packed[name] = {"function": function, "codes": values, "argument": argument, "nbits": message.nbits}
-        packed[name]["message"] = message.to_bytes().hex()
-    add_new("codes.json", packed)
-    add_new("masked.json", {name: record_masked(name, *of) for name, of in masked().items()})
+    main()

@@ -1,4 +1,4 @@
-"""Naive references for `Eden` and `Trellis` in float64, and their instances for the shared suites."""
+"""Naive references for `Eden` and `Trellis` in float64."""
 
 import functools
 import math
@@ -6,7 +6,7 @@ import math
 import numpy as np
 from scipy.linalg import hadamard
 
-from dqlab.quantizers.rotated import Eden, Trellis, haar
+from dqlab.quantizers.rotated import Eden, haar
 from dqlab.quantizers.rotated.levels import LLOYD_MAX, TRELLIS
 from dqlab.streams import uniform, words
 
@@ -108,23 +108,3 @@ def list_hard_vectors(dim):
         vectors[name][list(entries)] = list(entries.values())
     vectors |= {"constant": np.ones(dim), "spiky": 1 / np.arange(dim, 0, -1.0) ** 2}
     return {name: u / np.linalg.norm(u) for name, u in vectors.items()}
-
-
-EXAMPLES = {
-    Eden: [(2, 5), (1.5, 70, False), (0.5, 33), (6, 16, False, True)],
-    Trellis: [(2, 5), (1.5, 70, False), (4, 20, True, 32)],
-}
-ORACLES = {Eden: quantize, Trellis: quantize}
-GOLDEN = {
-    "Eden-uniform-rotation": Eden(2, 33),
-    "Eden-least-error": Eden(3.5, 70, unbiased=False),
-    "Eden-fixed-scale": Eden(8, 64, unbiased=False, fixed_scale=True),
-    "Eden-subsampled": Eden(0.25, 1500),
-    "Eden-chunks": Eden(4.5, 10007),
-    "Eden-cores": Eden(1.5, 2**17 + 5),
-    "Trellis-uniform-rotation": Trellis(1, 33),
-    "Trellis-least-error": Trellis(7.5, 70, unbiased=False),
-    "Trellis-32-states": Trellis(3.5, 1500, states=32),
-    "Trellis-256-states": Trellis(5.5, 1500, states=256),
-    "Trellis-cores": Trellis(1.5, 2**17 + 5),
-}
