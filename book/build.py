@@ -7,6 +7,7 @@ they show has. Where nothing has changed this ends at once. Warnings are errors.
 from __future__ import annotations
 
 import argparse
+import gc
 import hashlib
 import json
 import os
@@ -27,7 +28,8 @@ PAGE = OUT / "html" / "index.html"
 STAMP = OUT / "book.digest"
 READ = OUT / ".doctrees"  # what Sphinx has read for the finished pages
 SOURCES = ["_config.yml", "_toc.yml", "requirements.lock", "book", "dqlab"]
-EVERY = 14  # chapters, from one draft of the pages to the next: each takes a minute of processor time
+FIRST = 4  # chapters that get pages while a first build executes the others
+ALLOCATIONS_PER_COLLECTION = 200_000  # at Python's default the garbage collector walks Sphinx's trees again and again
 HOW_TO_NAME = "Name one by its path, such as book/differential/lattices.ipynb."
 
 
@@ -79,6 +81,7 @@ def write(out: Path, toc: Path = ROOT / "_toc.yml", draft: bool = False, fresh: 
     """Write the pages of a table of contents, and say whether all is well. A draft has no warnings and no slides."""
     from jupyter_book.sphinx import build_sphinx
 
+    gc.set_threshold(ALLOCATIONS_PER_COLLECTION)
     result = build_sphinx(
         ROOT,
         out / "html",
@@ -108,17 +111,19 @@ def execute(paths: list[Path], after_each: Callable[[], None] = lambda: None) ->
     return [kept.name(ran.path) for ran in running.side_by_side(missing, after_each) if ran.problem]
 
 
-class Drafts:
-    """Pages for those who do not want to wait: written anew, beside the work on the rest, whenever some more chapters are done."""
+class Preview:
+    """Pages of the first chapters, written once, as soon as those have run. A draft of the whole book would cost a minute."""
 
-    def __init__(self) -> None:
+    def __init__(self, paths: list[Path]) -> None:
+        self.paths = paths
         self.process: subprocess.Popen[bytes] | None = None
-        self.done = 0
 
-    def __call__(self) -> None:
-        self.done += 1
-        if self.done % EVERY == 1 and (self.process is None or self.process.poll() is not None):
-            self.process = subprocess.Popen([sys.executable, __file__, "--draft"])
+    def start_when_ready(self) -> None:
+        import kept
+
+        if self.process is None and all(kept.find(path) for path in self.paths):
+            print("The first chapters have run. Their pages come first; the other chapters keep running.", flush=True)
+            self.process = subprocess.Popen([sys.executable, __file__, *map(str, self.paths)])
 
     def stop(self) -> None:
         if self.process:
@@ -152,18 +157,17 @@ def build_all(fresh: bool) -> None:
     """Execute what has to be executed, and write every page that is not as it should be."""
     STAMP.unlink(missing_ok=True)
     now, first = digest(), not READ.exists()  # the pages of a finished book stay until there are better ones
-    drafts = Drafts()
+    preview = Preview(chapters()[:FIRST])
     try:
-        failed = execute(chapters(), after_each=drafts if first else lambda: None)
+        failed = execute(chapters(), after_each=preview.start_when_ready if first else lambda: None)
     finally:
-        drafts.stop()
+        preview.stop()
     if failed:
         if first:
             write_draft()
         sys.exit(f"The book is not finished: {', '.join(failed)} failed, as said above. What succeeded is kept.")
     shutil.rmtree(OUT / ".draft", ignore_errors=True)
-    if not first:  # no draft was written, so a file that changed while the chapters ran was saved by the user
-        rescue.rescue_work(ROOT)
+    rescue.rescue_work(ROOT)  # a file that changed while the chapters ran was saved by the user
     if not write(OUT, fresh=fresh):
         shutil.rmtree(READ)  # or the next build would not read those pages again, and not repeat their warnings
         sys.exit("The book was not built: the warnings above are errors.")

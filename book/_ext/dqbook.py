@@ -19,6 +19,7 @@ import findable
 import front
 import house
 import icons
+import joblib
 import kept
 import launch
 import ledger
@@ -85,6 +86,11 @@ def add_slides(app, config):
         slides.setup(app)
 
 
+def write_in_parallel(app, env):
+    """Use all cores from here on. Reading is over: an extension of Jupyter Book does not allow that in parallel."""
+    app.parallel = joblib.cpu_count() + 1  # Sphinx counts its main process, which mostly waits
+
+
 def drop_thebe(app, config):
     """No page starts a kernel elsewhere, so none should load thebe or declare where it is."""
     for listeners in app.events.listeners.values():
@@ -132,6 +138,7 @@ def setup(app):
     app.connect("env-get-outdated", with_other_outputs)
     app.connect("env-before-read-docs", execute_missing)
     app.connect("source-read", put_outputs)
+    app.connect("env-updated", write_in_parallel)
     app.connect("html-page-context", drop_thebe_files, priority=990)
     ledger.setup(app)
     api.setup(app)

@@ -6,6 +6,7 @@ back to an older state (another branch, an edit that was undone) executes nothin
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import json
 import os
@@ -43,13 +44,19 @@ def key(notebook: NotebookNode) -> str:
     cells = [cell for cell in notebook.cells if cell.cell_type == "code"]
     allowed = [sorted({"raises-exception", "skip-execution"} & set(cell.metadata.get("tags", []))) for cell in cells]
     code = [cell.source for cell in cells]
-    try:
-        library = reached("\n".join(code))
-    except SyntaxError:  # executing the chapter says where
-        library = {}
+    library = digest_library("\n".join(code))
     surroundings = [sys.version_info[:2], os.environ.get("DQLAB_DATA") is not None, packages()]
     parts = json.dumps([code, allowed, library, surroundings])
     return hashlib.blake2b(parts.encode(), digest_size=12).hexdigest()
+
+
+@functools.cache  # the search takes half a second, and a build asks for each chapter's key several times
+def digest_library(code: str) -> dict[str, str]:
+    """Digests of the parts of dqlab that this code reaches."""
+    try:
+        return reached(code)
+    except SyntaxError:  # executing the chapter says where
+        return {}
 
 
 def packages() -> dict[str, str]:
@@ -72,6 +79,8 @@ def is_chapter(path: Path) -> bool:
 
 def find(path: Path) -> Path | None:
     """The file with the outputs of a chapter as it stands; None where it has to be executed first."""
+    if not folder(path).is_dir():
+        return None
     file = folder(path) / f"{key(read(path))}.ipynb"
     return file if file.is_file() else None
 

@@ -47,6 +47,7 @@ def house(tmp_path, monkeypatch, build):
     for constant in ("OUT", "PAGE", "STAMP", "READ"):
         monkeypatch.setattr(build, constant, tmp_path / getattr(build, constant).relative_to(ROOT))
     monkeypatch.setattr(sources, "_HERE", tmp_path / "dqlab")
+    monkeypatch.setattr(kept, "digest_library", kept.digest_library.__wrapped__)  # each call stands for a new build
     return tmp_path
 
 
@@ -199,6 +200,22 @@ def test_a_build_rescues_edits_first_and_does_not_mistake_its_own_files_for_them
     build.main()
     saved = {path.read_text() for path in (house / "notebooks").iterdir()}
     assert saved == {"saved before the build", "saved while chapters run"} and built.read_text() == "built"
+
+
+def test_a_first_build_writes_the_first_chapters_once_as_soon_as_they_have_run(house, build, monkeypatch):
+    started = []
+    monkeypatch.setattr(build.subprocess, "Popen", lambda command: started.append(command) or "a process")
+    paths = [write_chapter(house, f"part/{name}", "1") for name in ("one", "two")]
+
+    preview = build.Preview(paths)
+    for path in paths:
+        preview.start_when_ready()
+        assert not started
+        kept.save(path, kept.read(path))
+    preview.start_when_ready()
+    preview.start_when_ready()
+    (command,) = started
+    assert build.chosen(command[2:]) == paths
 
 
 def test_chapters_are_chosen_by_path_from_anywhere(house, build, monkeypatch):
