@@ -20,21 +20,21 @@ SCALES = [1.0, 0.013, 250.0]
 NUDGE = 1e-6  # the fraction of its error by which an input is moved to break a tie
 
 
-def for_examples(condition=lambda q: True):
-    """Parametrize a test with the examples that satisfy a condition."""
+def for_examples(condition=lambda cls, which: True):
+    """Parametrize a test with the examples that satisfy a condition. None is built yet, since that may compile."""
     cases = []
     for cls, which in CASES:
         compiled = RECORDS[cls].compiled
         compiles_again = compiled is not None and which not in compiled and not numba.config.DISABLE_JIT
         marks = [pytest.mark.exhaustive] if compiles_again else []  # `make kernels` runs it without compiling
-        if condition(quantizer(cls, which)):
+        if condition(cls, which):
             cases.append(pytest.param(cls, which, id=f"{cls.__name__}-{which}", marks=marks))
     return pytest.mark.parametrize(("cls", "which"), cases)
 
 
-def has_error_bound(q):
-    """Whether its class has a finite formula for the covering radius. The default, a search, is no upper bound."""
-    return dqq.covering_radius.class_of(q) is not object and math.isfinite(dqq.covering_radius(q))
+def has_error_bound(cls, which):
+    """Whether a formula gives a finite covering radius. The default, a search, is no upper bound."""
+    return cls in dqq.covering_radius.classes and which not in RECORDS[cls].infinite_radius
 
 
 def test_every_registered_class_is_covered():
@@ -74,13 +74,14 @@ def test_kernel_agrees_with_the_oracle(cls, which):
 @for_examples(has_error_bound)
 def test_error_stays_within_the_covering_radius_at_every_scale(cls, which):
     q = quantizer(cls, which)
+    assert math.isfinite(dqq.covering_radius(q)), f"if no bound is known, add {which} to infinite_radius in its record"
     for scale in SCALES:
         bound = dqq.covering_radius(q) * scale * (1 + 1e-9)
         for u in inputs(q, 40, scale * min(dqq.dynamic_range(q), 1.0), seed=2):
             assert np.linalg.norm(dqq.quantize(q, u, scale) - u) <= bound
 
 
-@for_examples(lambda q: not isinstance(q, dqq.Identity))  # its codes are the numbers, at any scale
+@for_examples(lambda cls, which: cls is not dqq.Identity)  # its codes are the numbers, at any scale
 def test_scaling_is_equation_7(cls, which):
     q = quantizer(cls, which)
     for u in inputs(q, 10, 1.0, seed=3):
@@ -94,7 +95,7 @@ def test_single_precision_stays_single(cls, which):
         u = u.astype(np.float32)
         received = dqq.quantize(q, u)
         assert received.dtype == np.float32, "decode must return an array with the type of its argument `scale`"
-        if has_error_bound(q):
+        if has_error_bound(cls, which):
             assert np.linalg.norm(received - u) <= dqq.covering_radius(q) + 1e-5
 
 
@@ -153,7 +154,7 @@ def test_covering_efficiency_is_at_least_one(cls, which):
     assert dqq.covering_efficiency(q) == pytest.approx(2 ** (math.log2(dqq.points(q)) / q.dim) * dqq.relative_radius(q))
 
 
-@for_examples(lambda q: hasattr(q, "rate") and not isinstance(q, dqq.Identity))
+@for_examples(lambda cls, which: hasattr(cls, "rate") and cls is not dqq.Identity)
 def test_the_attribute_rate_is_that_of_equation_6(cls, which):
     q = quantizer(cls, which)
     assert dqq.rate(q) == pytest.approx(q.rate)

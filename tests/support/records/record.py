@@ -30,6 +30,8 @@ class Record:
         Whether it refuses a vector of threes at scale 1. Otherwise it must accept entries of 3e9.
     computes_in_float32
         Whether it does so for float64 input too, so that it agrees with `reference` only to that precision.
+    infinite_radius
+        The indices of the examples whose `covering_radius` is infinite.
     searches
         Whether the encoder searches for a good message, so that a later version may send a better one.
     compiled
@@ -46,6 +48,7 @@ class Record:
     golden: dict[str, Recipe]
     bounded: bool = False
     computes_in_float32: bool = False
+    infinite_radius: tuple[int, ...] = ()
     searches: bool = False
     compiled: tuple[int, ...] | None = None
 

@@ -357,6 +357,7 @@ TABLE = [
             "Eden-cores": (1.5, 2**17 + 5),
         },
         computes_in_float32=True,
+        infinite_radius=(0, 2, 3),
     ),
     Record(
         dqq.Trellis,
@@ -373,6 +374,7 @@ TABLE = [
             "Trellis-cores": (1.5, 2**17 + 5),
         },
         computes_in_float32=True,
+        infinite_radius=(0, 2),
     ),
     Record(
         dqq.EntropyCoded,
@@ -388,6 +390,7 @@ TABLE = [
             "EntropyCoded-biased": (1.5, 5000, False),
         },
         computes_in_float32=True,
+        infinite_radius=(0, 1),
         searches=True,
     ),
     Record(
