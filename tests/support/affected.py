@@ -15,6 +15,8 @@ import pytest
 from tests.conftest import ROOT
 
 PLACES = ("dqlab", "tests", "book", "benchmarks")
+RECORDS = Path("tests/support/records/table.py")
+CONTRACTS = Path("tests/quantizers/test_contract.py")
 
 
 def changed(since):
@@ -107,6 +109,9 @@ def importers():
             # Of a package the names say what is used: `import dqlab` by itself leads nowhere.
             if used in modules and (names or modules[used].name != "__init__.py"):
                 found[modules[used]].add(path)
+    for users in found.values():
+        if RECORDS in users:  # the contracts name no quantizer: they run on all that have a record
+            users.add(CONTRACTS)
     return found
 
 
