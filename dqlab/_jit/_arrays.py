@@ -1,6 +1,6 @@
 """Arrays for kernels: room for them, and lines of NumPy as short loops.
 
-For `place[:] = x` and `A.sum(axis=0)` numba compiles a message about shapes, which takes three seconds.
+The loops compile and run faster than `place[:] = x` and `A.sum(axis=0)`, which provide for any shape and for overlap.
 """
 
 import ctypes

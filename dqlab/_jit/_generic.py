@@ -74,9 +74,9 @@ def jit(function=None, *, parallel=False, inline="never", fastmath=False, cache=
 def build_dispatcher(function, signatures=None, **options):
     """``numba.jit`` with symbol names that no other process uses; Python runs the source of an `inner` function."""
     if features.has("cache"):
-        from .numbering import NumberingCompiler
+        from .compiler import KernelCompiler
 
-        options["pipeline_class"] = NumberingCompiler
+        options["pipeline_class"] = KernelCompiler
     return for_python(numba.jit(signatures, **options)(function))
 
 

@@ -73,6 +73,7 @@ FEATURES = {
             "numba.core.types:Callable.get_impl_key",
         ),
     ),
+    "shapes": Feature("slice assignments take longer to compile", ("numba.np.arrayobj:raise_with_shape_context",)),
     "borrowing": Feature("hot loops count references to arrays", ("array:meminfo",)),
     "fingerprints": Feature("each run takes longer to start", ("numba._dispatcher:compute_fingerprint",)),
 }

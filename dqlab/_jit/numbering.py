@@ -20,8 +20,13 @@ def number_next(function: FunctionType, name: str) -> None:
     _numbers[function] = int(name.rpartition("-")[2].removesuffix(".kernel"), 16)
 
 
+def is_numbered(function: FunctionType) -> bool:
+    """Whether a function that is about to be compiled has a cache file to go into."""
+    return function in _numbers
+
+
 class NumberingCompiler(Compiler):
-    """numba's compiler with a counter of its own; `dqlab.jit` passes it as ``pipeline_class``.
+    """numba's compiler with a counter of its own.
 
     A cached kernel gets its digest, which means the same code in every process. Other kernels, and the helpers that
     numba compiles for one and copies into it, get random numbers.
