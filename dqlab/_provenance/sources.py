@@ -30,6 +30,7 @@ from typing import NamedTuple
 from .._aliases import resolve_module
 from .ast_summary import Names, Outline, digest_of, outline
 from .bytecode import Uses
+from .outline_cache import load_outline
 
 _HERE = Path(__file__).parents[1]
 _STDLIB = Path(sysconfig.get_path("stdlib")).resolve()
@@ -120,6 +121,9 @@ class Search:
         self._strings: set[str] = set()  # of user code: candidates for the argument of a dynamic import
         self._imports_dynamically = False
         self._relative: set[str] = set()  # strings such as ".core" or "." in the code that does so
+        # Asked thousands of times. The answers last for one search only, since files may change before the next.
+        self._find = functools.cache(find)
+        self._home = functools.cache(_home)
 
     def note_strings(self, strings: Iterable[str]) -> None:
         """Record strings that the code can see; they count as module names if it imports dynamically."""
@@ -157,7 +161,7 @@ class Search:
         if (module, names, shown) in self._used:
             return
         self._used.add((module, names, shown))
-        file = find(module)
+        file = self._find(module)
         if file is None:
             self._packages.add(module.split(".")[0])
             return
@@ -201,7 +205,7 @@ class Search:
     def _use_importers(self, module: str) -> None:
         """Reach every module of dqlab that imports from this one."""
         for other, found in _library(lambda text: module.rpartition(".")[2] in text):
-            if any(_home(*target) == module for targets in found.imports.values() for target in targets):
+            if any(self._home(*target) == module for targets in found.imports.values() for target in targets):
                 self.use(other)
 
     def _use_named_modules(self) -> None:
@@ -232,10 +236,10 @@ class Search:
 
     def _concerns(self, found: Outline, verb: Names | None, subject: Names) -> bool:
         """Whether a registration affects anything reached; a subject that cannot be read from the text may be anything."""
-        subjects = {_home(*target) for target in found.imports.get(subject[0], ())} if subject else set()
+        subjects = {self._home(*target) for target in found.imports.get(subject[0], ())} if subject else set()
         if verb is None:
             return not subjects.isdisjoint(self._counts)
-        verbs = {_home(*target) for target in found.imports.get(verb[0], ())} if verb else set()
+        verbs = {self._home(*target) for target in found.imports.get(verb[0], ())} if verb else set()
         if not verbs.isdisjoint(self._listed):
             return True
         return not verbs.isdisjoint(self._counts) and not (subjects and subjects.isdisjoint(self._counts))
@@ -364,7 +368,10 @@ def outline_of(file: Path, module: str) -> Outline:
 
 @functools.lru_cache(maxsize=4096)
 def _outline_of(file: Path, package: str, *state: int) -> Outline:
-    return outline(file.read_text(encoding="utf-8"), package)
+    text = file.read_text(encoding="utf-8")
+    if _top(package) == "dqlab":  # an outline holds a file's strings, so those of user code stay off the disk
+        return load_outline(text, package, file.stem)
+    return outline(text, package)
 
 
 def _library(wanted: Callable[[str], object]) -> Iterator[tuple[str, Outline]]:
