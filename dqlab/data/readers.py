@@ -1,8 +1,12 @@
 """Readers of files of data: each turns a path into (X, y), X in compressed rows of float64."""
 
+import importlib.util
 import io
+from pathlib import Path
 
 import numpy as np
+
+DIABETES_FEATURES = ("age", "sex", "bmi", "bp", "s1", "s2", "s3", "s4", "s5", "s6")
 
 
 def matrix_market(path):
@@ -50,14 +54,34 @@ def svmlight(path, features, positive):
 
 
 def small_digits():
-    from sklearn.datasets import load_digits
+    try:
+        table = _read_sklearn_table("digits.csv.gz", delimiter=",")
+    except FileNotFoundError:
+        from sklearn.datasets import load_digits
 
-    found = load_digits()
-    return found.data, found.target, None
+        return *load_digits(return_X_y=True), None
+    return table[:, :-1], table[:, -1].astype(int), None
 
 
 def diabetes():
-    from sklearn.datasets import load_diabetes
+    try:
+        raw = _read_sklearn_table("diabetes_data_raw.csv.gz")
+        y = _read_sklearn_table("diabetes_target.csv.gz")
+    except FileNotFoundError:
+        from sklearn.datasets import load_diabetes
 
-    found = load_diabetes()
-    return found.data, found.target, tuple(found.feature_names)
+        return *load_diabetes(return_X_y=True), DIABETES_FEATURES
+    # The operations of load_diabetes in its order, so that every bit is the same.
+    X = (raw - raw.mean(axis=0)) / raw.std(axis=0) / len(raw) ** 0.5
+    return X, y, DIABETES_FEATURES
+
+
+def _read_sklearn_table(name: str, delimiter: str | None = None) -> np.ndarray:
+    """Read a table that scikit-learn installs, without importing that package, which takes over a second.
+
+    Raises FileNotFoundError if the table is not there: a release of scikit-learn is free to move it.
+    """
+    package = importlib.util.find_spec("sklearn")
+    if package is None or package.origin is None:
+        raise FileNotFoundError(name)
+    return np.loadtxt(Path(package.origin).parent / "datasets" / "data" / name, delimiter=delimiter)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 import numpy as np
 
+from ... import data
 from ...algorithms import EF21
 from ...algorithms._engine.entry_point import run
 from ...problems import worker_gradient
@@ -73,10 +74,8 @@ def layer(K: int = 8, ridge: float = 0.05) -> Layer:
     >>> layer().dim, layer().workers
     (1024, 8)
     """
-    from sklearn.datasets import load_digits
-
-    digits = load_digits()
-    pictures = digits.images[np.argsort(digits.target, kind="stable")] / 16
+    digits = data.load("small_digits")
+    pictures = digits.X.reshape(-1, 8, 8)[np.argsort(digits.y, kind="stable")] / 16
     grams, moments = [], []
     for own in np.array_split(pictures, K):
         A, B = own[:, :, :4].reshape(len(own), -1), own[:, :, 4:].reshape(len(own), -1)
