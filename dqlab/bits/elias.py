@@ -9,6 +9,7 @@ from typing import Any
 
 import numpy as np
 
+from .._jit import buffers
 from .._jit._generic import jit
 
 MOST_DIGITS = 40  # of an integer in the omega code, so that a code word and a sign fit one field
@@ -19,14 +20,14 @@ SPARE = 4  # words behind a stream: a decoder may read two fields before it chec
 @jit
 def allocate_stream(nbits: int) -> Any:
     """A stream of zeros with room for `nbits` bits."""
-    return np.zeros(nbits // 64 + SPARE, np.uint64)
+    return buffers.zeros(nbits // 64 + SPARE, np.uint64)
 
 
 @jit
 def open_stream(data: Any) -> Any:
     """The stream of these bytes."""
     words = allocate_stream(8 * data.size)
-    target = words.view(np.uint8)
+    target = buffers.reinterpret(words, np.uint8)
     for i in range(data.size):
         target[i] = data[i]
     return words
@@ -35,7 +36,7 @@ def open_stream(data: Any) -> Any:
 @jit
 def close_stream(words: Any, nbits: int) -> Any:
     """The bytes that hold the first `nbits` bits."""
-    return words.view(np.uint8)[: (nbits + 7) // 8].copy()
+    return buffers.reinterpret(words, np.uint8)[: (nbits + 7) // 8].copy()
 
 
 @jit(forceinline=True)
@@ -155,7 +156,10 @@ def write_elias_fano(words: Any, at: int, members: Any, size: int) -> int:
 def read_elias_fano(words: Any, at: int, count: int, size: int) -> Any:
     """The members that `write_elias_fano` wrote, or none if the bits are damaged. The stream must be long enough."""
     low, total = plan_elias_fano(size, count)
-    unary, members, found, previous = at + count * low, np.empty(count + 1, np.int64), 0, -1
+    unary = at + count * low
+    members = buffers.empty(count + 1, np.int64)
+    found = 0
+    previous = -1
     for bit in range(total - count * low):
         members[min(found, count)] = bit - found  # kept or overwritten: a branch would mispredict
         found += read_field(words, unary + bit, 1)

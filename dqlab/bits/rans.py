@@ -12,6 +12,7 @@ import numpy as np
 from llvmlite import ir
 from numba.core import types
 
+from .._jit import buffers
 from .._jit._generic import jit
 from .._jit.simd import BITS, COMPILED, INT, call, in_registers, load, opened, spread
 
@@ -44,7 +45,8 @@ count_at_most = _count_at_most if COMPILED else _count_in_numpy
 @jit
 def encode_symbols(tables: Any, entries: Any, lanes: int, out: Any) -> int:
     """Write the stream of the symbols at the indices `entries` of the flat `tables`; returns its number of bytes."""
-    states, words = np.zeros(lanes, np.int64), np.empty(entries.size + 1, np.uint16)
+    states = buffers.zeros(lanes, np.int64)
+    words = buffers.empty(entries.size + 1, np.uint16)
     at, states[:] = entries.size, LOW
     for i in range(entries.size - 1, -1, -1):  # the decoder returns the last symbol first
         entry, lane = np.uint64(entries[np.uint64(i)]), np.uint64(i & (lanes - 1))
@@ -57,7 +59,8 @@ def encode_symbols(tables: Any, entries: Any, lanes: int, out: Any) -> int:
         states[lane] = state + start + np.int64(np.float64(state) / np.float64(frequency)) * (TOTAL - frequency)
     for i in range(STATE_BYTES * lanes):
         out[i] = states[i // STATE_BYTES] >> 8 * (i % STATE_BYTES) & 0xFF
-    stream, rest = words[at + 1 :].view(np.uint8), out[STATE_BYTES * lanes :]
+    stream = buffers.reinterpret(words[at + 1 :], np.uint8)
+    rest = out[STATE_BYTES * lanes :]
     for i in range(stream.size):
         rest[i] = stream[i]
     return int(STATE_BYTES * lanes + stream.size)
@@ -69,10 +72,12 @@ def decode_symbols(tables: Any, rows: Any, lanes: int, data: Any, symbols: Any) 
     size = data.size - STATE_BYTES * lanes
     if not 0 <= size <= 2 * rows.size or size % 2:
         return False
-    states, words = np.zeros(lanes, np.int64), np.zeros(rows.size + 1, np.uint16)  # room for any damaged stream
+    states = buffers.zeros(lanes, np.int64)
+    words = buffers.zeros(rows.size + 1, np.uint16)  # room for any damaged stream
     for i in range(STATE_BYTES * lanes):
         states[i // STATE_BYTES] |= np.int64(data[i]) << 8 * (i % STATE_BYTES)
-    stream, rest = words.view(np.uint8), data[STATE_BYTES * lanes :]
+    stream = buffers.reinterpret(words, np.uint8)
+    rest = data[STATE_BYTES * lanes :]
     for i in range(size):
         stream[i] = rest[i]
     at = np.int64(0)

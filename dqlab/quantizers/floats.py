@@ -9,6 +9,7 @@ from typing import Any
 import numpy as np
 
 from .. import _checks
+from .._jit import buffers
 from .._jit._arrays import copy_to
 from .._jit._generic import jit
 from ..bits import DecodeError
@@ -38,9 +39,11 @@ _Fields = namedtuple("_Fields", "dim stochastic form low")  # vectors from `low`
 def encode_floats(form: Minifloat, low: float, u: Any, scale: float, seed: int) -> Any:
     """The bytes of a message: the exponent, and a code per coordinate."""
     u, exponent = exponents.measure_range(u, scale, low, form.largest)
-    data, factors = np.empty(2 + u.size * form.width // 8, np.uint8), exponents.split_divisor(scale, exponent)
+    data = buffers.empty(2 + u.size * form.width // 8, np.uint8)
+    factors = exponents.split_divisor(scale, exponent)
     exponents.write_exponent(exponent, data)
-    y, codes = np.empty(min(u.size, CHUNK)), np.empty(min(u.size, CHUNK), np.uint16)
+    y = buffers.empty(min(u.size, CHUNK))
+    codes = buffers.empty(min(u.size, CHUNK), np.uint16)
     for start in range(0, u.size, CHUNK):
         count = min(CHUNK, u.size - start)
         exponents.load_scaled(u[start : start + count], factors, y)
@@ -48,7 +51,7 @@ def encode_floats(form: Minifloat, low: float, u: Any, scale: float, seed: int) 
         if form.width == 8:
             copy_to(codes[:count], data[2 + start :])
         else:
-            copy_to(codes[:count].view(np.uint8), data[2 + 2 * start :])
+            copy_to(buffers.reinterpret(codes[:count], np.uint8), data[2 + 2 * start :])
     return data
 
 
@@ -59,13 +62,14 @@ def decode_floats(form: Minifloat, data: Any, scale: float, q: Any) -> bool:
     if abs(exponent) > MOST_EXPONENT:
         return False
     factors = exponents.split_multiplier(scale, exponent)
-    y, codes = np.empty(min(q.size, CHUNK)), np.empty(min(q.size, CHUNK), np.uint16)
+    y = buffers.empty(min(q.size, CHUNK))
+    codes = buffers.empty(min(q.size, CHUNK), np.uint16)
     for start in range(0, q.size, CHUNK):
         count = min(CHUNK, q.size - start)
         if form.width == 8:
             copy_to(data[2 + start : 2 + start + count], codes)
         else:
-            copy_to(data[2 + 2 * start : 2 + 2 * (start + count)], codes.view(np.uint8))
+            copy_to(data[2 + 2 * start : 2 + 2 * (start + count)], buffers.reinterpret(codes, np.uint8))
         if not expand_codes(form, codes, y[:count]):
             return False
         exponents.store_scaled(y, factors, q[start : start + count])

@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
+from .._jit import buffers
 from .._jit._generic import jit
 from ..streams import key, words
 
@@ -29,7 +30,7 @@ E5M2 = Minifloat(8, 2, -14, 57344.0)
 E2M1 = Minifloat(4, 1, 0, 6.0)
 
 
-@jit
+@jit(inner=True)  # so a caller in Python compiles `key` only if it rounds at random
 def draw_seed(rng: Any, stochastic: bool) -> int:
     """The key of the rounding draws; -1 stands for rounding to nearest, which leaves the generator alone."""
     if rng is None:
@@ -89,9 +90,9 @@ def round_to_codes(form: Minifloat, y: Any, seed: int, first: int, codes: Any) -
 @jit
 def draw_fractions(seed: int, first: int, count: int) -> Any:
     """Draws of 32 bits for `count` coordinates from `first` on: coordinate i gets half of word i // 2."""
-    draws = np.empty(count // 2 + 1, np.uint64)
+    draws = buffers.empty(count // 2 + 1, np.uint64)
     words(seed, first // 2, draws)
-    return draws.view(np.uint32)[first % 2 :]
+    return buffers.reinterpret(draws, np.uint32)[first % 2 :]
 
 
 @jit

@@ -3,6 +3,7 @@
 import numpy as np
 from numba import prange
 
+from .._jit import buffers
 from .._jit._arrays import copy_to, sum_of_rows
 from .._jit._borrowing import borrowed
 from .._jit._generic import jit, on_cores, plain
@@ -134,11 +135,15 @@ def sum_in_order(lanes):
 def largest(u):
     """The largest magnitude; NaN where there is one. Bits of magnitudes are in the order of the numbers, and many are compared at a time."""
     if u.itemsize == 4:
-        bits, most, mask = u.view(np.int32), np.int32(0), np.int32(0x7FFFFFFF)
+        bits = buffers.reinterpret(u, np.int32)
+        most = np.int32(0)
+        mask = np.int32(0x7FFFFFFF)
         for i in range(bits.size):
             most = max(np.int32(bits[i] & mask), most)
         return u.dtype.type(np.int32(most).view(np.float32))
-    wide, longest, without_sign = u.view(np.int64), np.int64(0), np.int64(0x7FFFFFFFFFFFFFFF)
+    wide = buffers.reinterpret(u, np.int64)
+    longest = np.int64(0)
+    without_sign = np.int64(0x7FFFFFFFFFFFFFFF)
     for i in range(wide.size):
         longest = max(wide[i] & without_sign, longest)
     return u.dtype.type(np.int64(longest).view(np.float64))

@@ -5,6 +5,7 @@ from collections import namedtuple
 
 import numpy as np
 
+from .._jit import buffers
 from .._jit._arrays import copy_at
 from .covering import message_rate
 from .domains import count_outside
@@ -57,12 +58,13 @@ class RandK(_Fields):
         places, values = sample(u.size, self.kept, shared), np.empty(self.kept, np.float32)
         for j in range(places.size):
             values[j] = nearest_single(np.float64(u[places[j]]) * (u.size / self.kept), scale)
-        return values.view(np.uint32).astype(np.int64)
+        return buffers.reinterpret(values, np.uint32).astype(np.int64)
 
     def decode(self, codes, scale, shared):
         q = np.full(self.dim, scale)
         q[:] = 0
-        copy_at(codes.astype(np.uint32).view(np.float32) * np.float64(scale), sample(self.dim, self.kept, shared), q)
+        values = buffers.reinterpret(codes.astype(np.uint32), np.float32)
+        copy_at(values * np.float64(scale), sample(self.dim, self.kept, shared), q)
         return q
 
     def length(self):

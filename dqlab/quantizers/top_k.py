@@ -7,6 +7,7 @@ from collections import namedtuple
 import numpy as np
 
 from .. import _checks
+from .._jit import buffers
 from .._jit._arrays import copy_at, copy_to
 from .._jit._generic import jit
 from ..bits import (
@@ -22,7 +23,6 @@ from ..bits import (
     unrank_subset,
 )
 from .covering import message_rate
-from .exact_threshold import sort_down
 from .norms import NORMS, are_finite, fits_singles, nearest_single
 from .own import quantizer
 from .single_precision import Float32
@@ -86,13 +86,14 @@ class TopK(_Fields):
         codes, values = np.empty(2 * k, np.int64), np.empty(k, np.float32)
         for j in range(k):
             codes[j], values[j] = places[j], nearest_single(u[places[j]], scale)
-        copy_to(values.view(np.uint32), codes[k:])
+        copy_to(buffers.reinterpret(values, np.uint32), codes[k:])
         return codes
 
     def decode(self, codes, scale, shared):
         k, q = self.kept, np.full(self.dim, scale)
         q[:] = 0
-        copy_at(codes[k:].astype(np.uint32).view(np.float32) * np.float64(scale), codes[:k], q)
+        values = buffers.reinterpret(codes[k:].astype(np.uint32), np.float32)
+        copy_at(values * np.float64(scale), codes[:k], q)
         return q
 
     def length(self):
@@ -175,20 +176,29 @@ def kth_largest(sizes, k):
         if first_bits(sizes[i]) == bits:
             some[at] = sizes[i]
             at += 1
-    return sort_down(some)[k - 1]
+    return kth_of_few(some, k)
 
 
 @jit
 def kth_of_few(sizes, k):
     """``kth_largest`` bit by bit: the largest number that at least k reach. Bits of numbers >= 0 are in their order."""
-    bits, found = sizes.astype(np.float64).view(np.int64), np.zeros(1, np.int64)
+    bits = np.empty(sizes.size, np.int64)
+    in_all = -1
+    in_any = 0
+    for i in range(bits.size):
+        bits[i] = np.float64(sizes[i]).view(np.int64)
+        in_all &= bits[i]
+        in_any |= bits[i]
+    found = in_all  # a bit that all numbers share needs no count
     for bit in range(62, -1, -1):
-        tried, reached = found[0] | (np.int64(1) << np.int64(bit)), 0
-        for i in range(bits.size):
-            reached += bits[i] >= tried
-        if reached >= k:
-            found[0] = tried
-    return found.view(np.float64)[0]
+        if (in_any ^ in_all) >> bit & 1:
+            tried = found | 1 << bit
+            reached = 0
+            for i in range(bits.size):
+                reached += bits[i] >= tried
+            if reached >= k:
+                found = tried
+    return np.int64(found).view(np.float64)
 
 
 @jit(inline="always")

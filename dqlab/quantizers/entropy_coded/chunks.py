@@ -12,6 +12,7 @@ from typing import Any
 import numpy as np
 from numba import prange
 
+from ..._jit import buffers
 from ..._jit._arrays import copy_to
 from ..._jit._borrowing import borrowed
 from ..._jit._generic import jit, plain
@@ -36,19 +37,21 @@ def count_lanes(size: int) -> int:
 @jit(inner=True)
 def draw_dither(coder: Coder, start: int, size: int) -> Any:
     """32 bits for every coordinate of a chunk: a sign, and 23 bits of the dither. Without dither, ones for one run."""
-    draws = np.empty((size + 1) // 2 if coder.unbiased else RUN // 2, np.uint64)
+    draws = buffers.empty((size + 1) // 2 if coder.unbiased else RUN // 2, np.uint64)
     if coder.unbiased:
         words(coder.key, start // 2, draws)
     else:
-        draws.view(np.int32)[:] = 1
-    return draws.view(np.int32)
+        buffers.reinterpret(draws, np.int32)[:] = 1
+    return buffers.reinterpret(draws, np.int32)
 
 
 @jit(inner=True)
 def list_runs(coder: Coder, start: int, size: int, counts: Any) -> Any:
     """Rows of (class, first, end): the blocks that are coded whole, and then the `counts` values of sparse classes."""
     run, tables = min(coder.block, RUN), coder.tables
-    found, number, at = np.empty((size // run + size // RUN + counts.size + 1, 3), np.int64), 0, size
+    found = buffers.empty((size // run + size // RUN + counts.size + 1, 3), np.int64)
+    number = 0
+    at = size
     for first in range(0, size, run):
         c = coder.classes[(start + first) // coder.block]
         if c != EMPTY and tables.contexts[c] > 0 and not tables.sparse[c]:
@@ -70,8 +73,13 @@ def encode_chunk(coder: Coder, chunk: Any, start: int, out: Any, sizes: Any) -> 
     tables, size = coder.tables, chunk.size // 2
     gaps, counts = write_gaps(coder, start, chunk)
     listed, all_draws = list_runs(coder, start, size, counts), draw_dither(coder, start, size)
-    entries, low_bits = np.empty(size, np.uint16), np.empty(size + 1, np.uint32)
-    room, count, position, low_bits[0], seen = np.empty((3, RUN), np.int32), 0, np.int64(0), 0, 0
+    entries = buffers.empty(size, np.uint16)
+    low_bits = buffers.empty(size + 1, np.uint32)
+    room = buffers.empty((3, RUN), np.int32)
+    count = 0
+    position = np.int64(0)
+    low_bits[0] = 0
+    seen = 0
     for j in range(len(listed)):
         c, x, work = listed[j, 0], borrowed(chunk)[listed[j, 1] : listed[j, 2]], borrowed(room)
         draws = borrowed(all_draws)[listed[j, 1] * coder.unbiased :][: x.size]
@@ -89,13 +97,13 @@ def encode_chunk(coder: Coder, chunk: Any, start: int, out: Any, sizes: Any) -> 
             position = runs.write_low_bits(ranks, symbols, tables.shift[c], borrowed(low_bits), position)
     sizes[0] = encode_symbols(tables.cumulative, entries[:count], count_lanes(size), out) if count else 0
     copy_to(gaps, out[sizes[0] :])
-    copy_to(low_bits.view(np.uint8)[: (position + 7) // 8], out[sizes[0] + gaps.size :])
+    copy_to(buffers.reinterpret(low_bits, np.uint8)[: (position + 7) // 8], out[sizes[0] + gaps.size :])
     sizes[1], sizes[2] = gaps.size + (position + 7) // 8, seen
 
 
 @jit(inner=True)
 def scale_and_encode(coder: Coder, u: Any, start: int, out: Any, sizes: Any) -> None:
-    chunk = np.empty(2 * min(CHUNK, u.size - start), np.float32)
+    chunk = buffers.empty(2 * min(CHUNK, u.size - start), np.float32)
     normalise(u[start : start + CHUNK], coder.factors, chunk)
     encode_chunk(coder, chunk, start, out, sizes)
 
@@ -110,13 +118,14 @@ def encode_chunks(coder: Coder, u: Any, out: Any, sizes: Any) -> None:
 @jit(inner=True)
 def reserve_chunks(size: int) -> Any:
     """Room for the longest streams of every chunk."""
-    return np.empty((-(-size // CHUNK), MOST_BYTES * min(size, CHUNK) + STATE_BYTES * LANES + 4 * EMPTY), np.uint8)
+    return buffers.empty((-(-size // CHUNK), MOST_BYTES * min(size, CHUNK) + STATE_BYTES * LANES + 4 * EMPTY), np.uint8)
 
 
 @jit(inner=True)
 def list_rows(coder: Coder, listed: Any, all_draws: Any, rows: Any) -> Any:
     """Fill in the `rows` of the runs, and return those of the coordinates that were coded."""
-    coded, count = np.empty(rows.size // 2, np.uint16), 0
+    coded = buffers.empty(rows.size // 2, np.uint16)
+    count = 0
     for j in range(len(listed)):
         c, some = listed[j, 0], borrowed(rows)[listed[j, 1] : listed[j, 2]]
         runs.find_rows(coder, c, borrowed(all_draws)[listed[j, 1] * coder.unbiased :][: some.size], some)
@@ -127,7 +136,10 @@ def list_rows(coder: Coder, listed: Any, all_draws: Any, rows: Any) -> Any:
 @jit(inner=True)
 def restore_runs(coder: Coder, listed: Any, all_draws: Any, rows: Any, symbols: Any, low_bits: Any, chunk: Any) -> int:
     """Fill in the values of the runs; returns the number of low bits that they took."""
-    tables, room, count, position = coder.tables, np.empty(RUN, np.int32), 0, np.int64(0)
+    tables = coder.tables
+    room = buffers.empty(RUN, np.int32)
+    count = 0
+    position = np.int64(0)
     for j in range(len(listed)):
         c, first, end = listed[j, 0], listed[j, 1], listed[j, 2]
         x, some, ranks = borrowed(chunk)[first:end], borrowed(rows)[first:end], borrowed(room)[: end - first]
@@ -149,14 +161,16 @@ def decode_chunk(coder: Coder, data: Any, split: int, start: int, chunk: Any) ->
     if not 0 <= used <= data.size - split:
         return False
     listed, draws = list_runs(coder, start, size, counts), draw_dither(coder, start, size)
-    rows, rest = np.empty(chunk.size, np.int32), data[split + used :]
+    rows = buffers.empty(chunk.size, np.int32)
+    rest = data[split + used :]
     coded = list_rows(coder, listed, draws, rows)
-    symbols, low_bits = np.empty(coded.size + 1, np.uint8), np.zeros(coded.size + 2, np.uint32)
+    symbols = buffers.empty(coded.size + 1, np.uint8)
+    low_bits = buffers.zeros(coded.size + 2, np.uint32)
     if rest.size > 4 * coded.size or (coded.size == 0 and split > 0):
         return False
     if coded.size and not decode_symbols(coder.tables.cumulative, coded, count_lanes(size), data[:split], symbols):
         return False
-    copy_to(rest, low_bits.view(np.uint8))
+    copy_to(rest, buffers.reinterpret(low_bits, np.uint8))
     chunk[:size], symbols[-1] = 0, 0
     position = restore_runs(coder, listed, draws, rows, symbols, low_bits, chunk)
     for j in range(indices.size):
@@ -167,7 +181,8 @@ def decode_chunk(coder: Coder, data: Any, split: int, start: int, chunk: Any) ->
 @jit(inner=True)
 def decode_and_scale(coder: Coder, data: Any, split: int, start: int, out: Any) -> bool:
     part = out[start : start + CHUNK]
-    chunk, largest = np.empty(2 * part.size, np.float32), np.float64(np.finfo(out.dtype).max)
+    chunk = buffers.empty(2 * part.size, np.float32)
+    largest = np.float64(np.finfo(out.dtype).max)
     if not decode_chunk(coder, data, split, start, chunk):
         return False
     first, second = coder.factors
@@ -191,7 +206,7 @@ def are_chunks_intact(coder: Coder, data: np.ndarray, ends: np.ndarray, size: in
     """Whether `decode_chunks` would succeed for `size` coordinates, found in the memory of one chunk."""
     for j in range(ends.size // 2):
         first, split, last = ends[2 * j], ends[2 * j + 1], ends[2 * j + 2]
-        chunk = np.empty(2 * min(CHUNK, size - j * CHUNK), np.float32)
+        chunk = buffers.empty(2 * min(CHUNK, size - j * CHUNK), np.float32)
         if not decode_chunk(coder, data[first:last], split - first, np.int64(j) * CHUNK, chunk):
             return False
     return True

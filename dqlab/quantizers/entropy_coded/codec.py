@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
+from ..._jit import buffers
 from ..._jit._arrays import copy_to
 from ..._jit._generic import jit
 from ...bits.elias import open_stream
@@ -62,7 +63,7 @@ def build_plan(exponent: int, option: int, classes: Any, counts: Any, size: int,
     at, members = header.write_classes(words, at, classes), header.count_members(classes, block, size)
     # At a low rate most of what weights tell is never sent, so they have to be worth more.
     price = WEIGHTS * WEIGHT_BITS * max(1.0, size / (4 * limit)) if limit >= 40 else np.inf
-    shapes = np.zeros((members.size, WEIGHTS), np.uint8)
+    shapes = buffers.zeros((members.size, WEIGHTS), np.uint8)
     at = header.write_shapes(words, at, counts, members, price, shapes)
     return Plan(words, at, classes, block, members, integrate(expand_shapes(shapes)), integrate(counts))
 
@@ -116,8 +117,8 @@ def join_streams(plan: Plan, index: int, streams: Any, sizes: Any) -> Any:
     total = at
     for j in range(len(sizes)):
         total += sizes[j, 0] + sizes[j, 1]
-    data = np.empty(total, np.uint8)
-    copy_to(words.view(np.uint8)[:at], data)
+    data = buffers.empty(total, np.uint8)
+    copy_to(buffers.reinterpret(words, np.uint8)[:at], data)
     for j in range(len(sizes)):
         copy_to(streams[j, : sizes[j, 0] + sizes[j, 1]], data[at:])
         at += sizes[j, 0] + sizes[j, 1]
@@ -136,7 +137,8 @@ def count_nonzero(sizes: Any) -> int:
 def encode_at(job: Job, u: Any, index: int, shared: int, cores: Any) -> tuple[Any, int]:
     """The message at a step, whatever its length, and how many coordinates pass the dead zone."""
     (plan, factors, unbiased), step, streams = job, compute_step(index), reserve_chunks(u.size)
-    tables, sizes = build_tables(plan.models, plan.members, step, unbiased), np.zeros((len(streams), 3), np.int64)
+    tables = build_tables(plan.models, plan.members, step, unbiased)
+    sizes = buffers.zeros((len(streams), 3), np.int64)
     coder = Coder(
         tables, plan.classes, plan.block, unbiased, derive_key(shared, index), (factors[0] / step, factors[1])
     )
@@ -163,7 +165,8 @@ def bisect_step(job: Job, u: Any, index: int, limit: float, pilot: int, cores: A
 @jit(inner=True)
 def encode_within(u: Any, scale: float, limit: int, unbiased: bool, shared: int, cores: Any) -> tuple[Any, int]:
     """A message of at most `limit` bytes, and how many coordinates pass the dead zone."""
-    maxima, nothing = find_maxima(u, BLOCKS[choose_blocks(u.size, limit)]), np.zeros(2, np.uint8)
+    maxima = find_maxima(u, BLOCKS[choose_blocks(u.size, limit)])
+    nothing = buffers.zeros(2, np.uint8)
     top = np.float64(find_maxima(maxima, maxima.size)[0])
     if not (0 < top < np.inf and 0 < scale < np.inf):
         return nothing, 0
@@ -193,7 +196,9 @@ def encode_within(u: Any, scale: float, limit: int, unbiased: bool, shared: int,
 @jit(inner=True)
 def keep_large(u: Any, count: int) -> tuple[Any, int]:
     """The first `count` coordinates that have at least half of the largest magnitude, and how many have that."""
-    kept, top, large = np.zeros(u.size, u.dtype), find_maxima(u, u.size)[0], 0
+    kept = buffers.zeros(u.size, u.dtype)
+    top = find_maxima(u, u.size)[0]
+    large = 0
     for i in range(u.size):
         if abs(u[i]) >= top / 2 and top > 0:
             kept[i], large = u[i] if large < count else kept[i], large + 1
@@ -224,9 +229,9 @@ def read_header(data: Any, size: int, scale: float, unbiased: bool, shared: int)
     words = open_stream(data)
     exponent, at = read_field(words, 0, EXPONENT_BITS)
     option, at = read_field(words, at, 2)
-    classes = np.zeros(-(-size // BLOCKS[option]), np.uint8)
+    classes = buffers.zeros(-(-size // BLOCKS[option]), np.uint8)
     at, members = header.read_classes(words, at, classes), header.count_members(classes, BLOCKS[option], size)
-    shapes = np.zeros((members.size, WEIGHTS), np.uint8)
+    shapes = buffers.zeros((members.size, WEIGHTS), np.uint8)
     index, at = read_field(words, header.read_shapes(words, at, members, shapes), STEP_BITS)
     ends = header.read_ends(words, at, -(-size // CHUNK))
     step, (mantissa, power) = compute_step(index), math.frexp(scale)

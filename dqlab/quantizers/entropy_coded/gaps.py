@@ -10,6 +10,7 @@ from typing import Any
 
 import numpy as np
 
+from ..._jit import buffers
 from ..._jit._borrowing import borrowed
 from ..._jit._generic import jit
 from ...bits import elias
@@ -64,8 +65,12 @@ def collect_survivors(x: Any, spans: Any, threshold: Any, places: Any, values: A
 def write_gaps(coder: Coder, start: int, chunk: Any) -> tuple[Any, Any]:
     """Copy the survivors of the first half of `chunk` into the second; returns the bytes, and their number by class."""
     tables, size = coder.tables, chunk.size // 2
-    counts, words = np.zeros(tables.sparse.size, np.int64), elias.allocate_stream(3 * size + 32 * tables.sparse.size)
-    spans, places, at, end = np.empty(size // SPAN + 1, np.int32), np.empty(size, np.int32), np.int64(0), size
+    counts = buffers.zeros(tables.sparse.size, np.int64)
+    words = elias.allocate_stream(3 * size + 32 * tables.sparse.size)
+    spans = buffers.empty(size // SPAN + 1, np.int32)
+    places = buffers.empty(size, np.int32)
+    at = np.int64(0)
+    end = size
     for c in range(counts.size):
         members = list_spans(coder, c, start, size, spans) if tables.sparse[c] else 0
         some, threshold = spans[: -(-members // SPAN)], np.float32(tables.threshold[c])
@@ -81,11 +86,12 @@ def write_gaps(coder: Coder, start: int, chunk: Any) -> tuple[Any, Any]:
 @jit(inner=True)
 def read_gaps(coder: Coder, start: int, size: int, data: Any) -> tuple[int, Any, Any]:
     """The bytes that `write_gaps` took, or -1 if they are damaged; the survivors by class; and their indices."""
-    counts, words = (
-        np.zeros(coder.tables.sparse.size, np.int64),
-        elias.open_stream(data[: 0 if coder.unbiased else data.size]),
-    )
-    spans, indices, at, end = np.empty(size // SPAN + 1, np.int32), np.empty(size, np.int32), np.int64(0), 0
+    counts = buffers.zeros(coder.tables.sparse.size, np.int64)
+    words = elias.open_stream(data[: 0 if coder.unbiased else data.size])
+    spans = buffers.empty(size // SPAN + 1, np.int32)
+    indices = buffers.empty(size, np.int32)
+    at = np.int64(0)
+    end = 0
     for c in range(counts.size):
         members = list_spans(coder, c, start, size, spans) if coder.tables.sparse[c] else 0
         counts[c], at = read_field(words, at, count_digits(members))

@@ -17,6 +17,7 @@ from typing import Any
 
 import numpy as np
 
+from ..._jit import buffers
 from ..._jit._generic import jit
 from ...bits import elias
 from .histograms import EMPTY
@@ -89,7 +90,8 @@ def read_classes(words: Any, at: int, classes: Any) -> int:
 @jit(inner=True)
 def count_members(classes: Any, block: int, size: int) -> Any:
     """How many coordinates each class has, up to the last that occurs."""
-    members, rows = np.zeros(EMPTY + 1), 0
+    members = buffers.zeros(EMPTY + 1)
+    rows = 0
     for b in range(classes.size):
         members[classes[b]] += min(block, size - b * block)
         rows = max(rows, int(np.int64(classes[b])) + 1 if classes[b] != EMPTY else 0)

@@ -11,6 +11,7 @@ from typing import Any
 import numpy as np
 from numba import prange
 
+from ..._jit import buffers
 from ..._jit._borrowing import borrowed
 from ..._jit._generic import jit, plain
 
@@ -27,11 +28,15 @@ FIRST_BIN = (127 - OCTAVES) * 8 - 2
 @jit(inner=True)
 def find_maxima(u: Any, block: int) -> Any:
     """The largest magnitude of every block; NaN if it has one. Integers compare faster, and in the same order."""
-    maxima = np.empty(-(-u.size // block), u.dtype)
+    maxima = buffers.empty(-(-u.size // block), u.dtype)
     if u.itemsize == 4:
-        find_largest_bits(u.view(np.int32), np.int32(2**31 - 1), block, maxima.view(np.int32))
+        find_largest_bits(
+            buffers.reinterpret(u, np.int32), np.int32(2**31 - 1), block, buffers.reinterpret(maxima, np.int32)
+        )
     else:
-        find_largest_bits(u.view(np.int64), np.int64(2**63 - 1), block, maxima.view(np.int64))
+        find_largest_bits(
+            buffers.reinterpret(u, np.int64), np.int64(2**63 - 1), block, buffers.reinterpret(maxima, np.int64)
+        )
     return maxima
 
 
@@ -47,7 +52,7 @@ def find_largest_bits(bits: Any, mask: Any, block: int, found: Any) -> None:
 @jit(inner=True)
 def classify(maxima: Any, factors: tuple[float, float]) -> Any:
     """The class of every block, from the exponent and the first bit of its maximum."""
-    classes = np.empty(maxima.size, np.uint8)
+    classes = buffers.empty(maxima.size, np.uint8)
     for b in range(maxima.size):
         top = np.float32(np.float64(maxima[b]) * factors[0] * factors[1])
         classes[b] = min(max(253 - (np.int64(top.view(np.int32)) >> 22), 0), EMPTY - 1) if top > 0 else EMPTY
@@ -73,7 +78,8 @@ def count_part(
     u: Any, factors: tuple[float, float], classes: Any, block: int, first: int, last: int, counts: Any
 ) -> None:
     """Add the coordinates from `first` to `last` to the histograms of their classes."""
-    x, bins = np.empty(min(block, 512), np.float32), np.empty(min(block, 512), np.uint8)
+    x = buffers.empty(min(block, 512), np.float32)
+    bins = buffers.empty(min(block, 512), np.uint8)
     for start in range(first, last, x.size):
         c, size = classes[start // block], min(x.size, last - start)
         if c == EMPTY:
@@ -103,12 +109,12 @@ def count_magnitudes(u: Any, factors: tuple[float, float], classes: Any, block: 
     rows = 0
     for c in classes:
         rows = max(rows, int(np.int64(c)) + 1 if c != EMPTY else 0)
-    counts = np.zeros((1 if cores is None else 8, rows, 2, BINS), np.int64)
+    counts = buffers.zeros((1 if cores is None else 8, rows, 2, BINS), np.int64)
     if cores is None:
         count_parts(u, factors, classes, block, counts)
     else:
         count_parts_on_cores(u, factors, classes, block, counts)
-    total = np.zeros((rows, BINS))
+    total = buffers.zeros((rows, BINS))
     for part in range(len(counts)):
         for c in range(rows):
             for b in range(BINS):

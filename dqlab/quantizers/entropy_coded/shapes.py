@@ -9,6 +9,7 @@ from typing import Any
 
 import numpy as np
 
+from ..._jit import buffers
 from ..._jit._generic import jit
 from .histograms import BINS, BOUNDS, EDGES, find_bin
 
@@ -42,7 +43,8 @@ def log2(x: float) -> float:
 @jit(inner=True)
 def choose_shape(counts: Any, price: float, weights: Any) -> int:
     """Fill in the weights that describe a histogram best, if sending them costs `price` bits; returns the choice."""
-    coarse, top = np.zeros(WEIGHTS), 0.0
+    coarse = buffers.zeros(WEIGHTS)
+    top = 0.0
     for b in range(BINS):
         coarse[GROUP[b]] += counts[b]
         top = max(top, coarse[GROUP[b]])
@@ -79,7 +81,7 @@ def count_bits(coarse: Any, weights: Any) -> float:
 @jit(inner=True)
 def expand_shapes(shapes: Any) -> Any:
     """Coarse weights as fine histograms."""
-    masses = np.empty((len(shapes), BINS))
+    masses = buffers.empty((len(shapes), BINS))
     for c in range(len(shapes)):
         for b in range(BINS):
             masses[c, b] = BOUNDS[shapes[c, GROUP[b]]] * SHARE[b]
@@ -89,7 +91,7 @@ def expand_shapes(shapes: Any) -> Any:
 @jit(inner=True)
 def integrate(counts: Any) -> Any:
     """For every class and bin: its probability, and at its upper edge z both P(|x| > z) and E max(|x| - z, 0)."""
-    laws = np.zeros((len(counts), BINS, 3))
+    laws = buffers.zeros((len(counts), BINS, 3))
     for c in range(len(counts)):
         total = 0.0
         for b in range(BINS):

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
+from ..._jit import buffers
 from ..._jit._borrowing import borrowed
 from ..._jit._generic import jit
 from ...bits.rans import PRECISION, ROW, TOTAL
@@ -63,11 +64,13 @@ def find_context(fraction: Any, last: Any) -> Any:
 def build_tables(models: Any, used: Any, step: float, unbiased: bool) -> Tables:
     """The tables of the classes that are `used`."""
     n = len(models)
-    cumulative, integers, reals = np.empty(n * CONTEXTS * ROW, np.uint16), np.zeros((5, n), np.int32), np.zeros((3, n))
+    cumulative = buffers.empty(n * CONTEXTS * ROW, np.uint16)
+    integers = buffers.zeros((5, n), np.int32)
+    reals = buffers.zeros((3, n))
     tables = Tables(
         cumulative, reals[0], integers[0], integers[1], integers[2], integers[3], integers[4], reals[1], reals[2]
     )
-    masses = np.empty(ROW)
+    masses = buffers.empty(ROW)
     for c in range(n):
         if used[c]:
             set_cells(tables, c, models[c], BOUNDS[c] / step, unbiased)
@@ -189,7 +192,10 @@ def expect_length(tables: Tables, laws: Any, sizes: Any, unbiased: bool) -> tupl
 
     The variance counts the spread between coordinates too, so that it exceeds that of the dither alone.
     """
-    mean, variance, slope, masses = 0.0, 0.0, 0.0, np.empty(ROW)
+    mean = 0.0
+    variance = 0.0
+    slope = 0.0
+    masses = buffers.empty(ROW)
     for c in range(sizes.size):
         first, second = 0.0, 0.0
         for context in range(tables.contexts[c]):

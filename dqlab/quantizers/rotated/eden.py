@@ -8,6 +8,7 @@ from typing import Any
 import numpy as np
 
 from ... import _checks
+from ..._jit import buffers
 from ..._jit._generic import jit
 from .._simd.nearest_levels import round_to_1_bit, round_to_2_bits, round_to_3_bits, round_to_4_bits, round_to_5_bits
 from ..byte_coded import byte_coded
@@ -134,7 +135,10 @@ def round_in_registers(y: Any, width: int, codes: Any, q: Any) -> int:
 
 @jit
 def round_by_table(y: Any, width: int, codes: Any, q: Any) -> None:
-    levels, edges, cells, bins = LEVELS[width], EDGES[width], CELLS[width], np.empty(y.size, np.uint16)
+    levels = LEVELS[width]
+    edges = EDGES[width]
+    cells = CELLS[width]
+    bins = buffers.empty(y.size, np.uint16)
     find_bins(y, bins)
     for i in range(y.size):
         cell = cells[bins[i]]

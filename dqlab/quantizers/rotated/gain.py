@@ -11,6 +11,7 @@ from typing import Any
 
 import numpy as np
 
+from ..._jit import buffers
 from ..._jit._generic import jit
 from ...bits import DecodeError
 
@@ -26,12 +27,14 @@ def find_exponent(u: Any) -> int:
     """An exponent e >= -1000 with |u_i| < 2**e, the least if `u` is not tiny; `NOT_FINITE` for infinity and NaN."""
     # Magnitudes are ordered like their bits, and a maximum of integers runs in vector registers.
     if u.itemsize == 4:
-        singles, top = u.view(np.uint32), np.uint32(0)
+        singles = buffers.reinterpret(u, np.uint32)
+        top = np.uint32(0)
         for i in range(singles.size):
             top = max(top, np.uint32(singles[i] & np.uint32(0x7FFFFFFF)))
         peak = np.float64(np.uint32(top).view(np.float32))
     else:
-        doubles, most = u.view(np.int64), 0
+        doubles = buffers.reinterpret(u, np.int64)
+        most = 0
         for i in range(doubles.size):
             most = max(most, doubles[i] & 0x7FFFFFFFFFFFFFFF)
         peak = np.int64(most).view(np.float64)

@@ -11,6 +11,7 @@ from typing import Any
 
 import numpy as np
 
+from ..._jit import buffers
 from ..._jit._generic import jit, plain
 from .gain import HEADER
 
@@ -59,7 +60,7 @@ def pack_codes(words: Any, width: int, data: Any) -> None:
         x = (x & BYTES) | ((x >> S8) & BYTES) << w
         x = (x & PAIRS) | ((x >> S16) & PAIRS) << (w + w)
         words[i] = (x & HALF) | (x >> S32) << (w + w + w + w)
-    packed = words.view(np.uint8)
+    packed = buffers.reinterpret(words, np.uint8)
     for k in range(width):
         for i in range((data.size - k + width - 1) // width):
             data[np.uint64(i * width + k)] = packed[np.uint64(8 * i + k)]
@@ -68,7 +69,8 @@ def pack_codes(words: Any, width: int, data: Any) -> None:
 @jit
 def unpack_codes(data: Any, width: int, words: Any) -> None:
     """The inverse of `pack_codes`, into `words` that are 0."""
-    packed, w = words.view(np.uint8), np.uint64(width)
+    packed = buffers.reinterpret(words, np.uint8)
+    w = np.uint64(width)
     for k in range(width):
         for i in range((data.size - k + width - 1) // width):
             packed[np.uint64(8 * i + k)] = data[np.uint64(i * width + k)]

@@ -10,6 +10,7 @@ from typing import Any
 import numpy as np
 from numba import prange
 
+from ..._jit import buffers
 from ..._jit._arrays import empty_aligned
 from ..._jit._borrowing import borrowed
 from ..._jit._generic import generic, jit, on_cores, plain
@@ -65,8 +66,9 @@ def encode_chunk(quantizer: Any, y: Any, deviation: float, chunk: int, data: Any
     part, factor = borrowed(y)[start:stop], np.float32(1 / deviation)
     for i in range(part.size):
         part[i] *= factor
-    words, q = np.zeros((part.size + 7) // 8, np.uint64), np.empty(part.size, np.float32)
-    choose_codes(quantizer, part, width, words.view(np.uint8), q)
+    words = buffers.zeros((part.size + 7) // 8, np.uint64)
+    q = buffers.empty(part.size, np.float32)
+    choose_codes(quantizer, part, width, buffers.reinterpret(words, np.uint8), q)
     pack_codes(words, width, borrowed(data)[at : at + (part.size * width + 7) // 8])
     sums[2 * chunk], sums[2 * chunk + 1] = inner_product(part, q), inner_product(q, q)
 
@@ -86,9 +88,9 @@ def decode_chunk(quantizer: Any, data: Any, chunk: int, y: Any) -> None:
         for i in range(part.size):
             part[i] = 0
         return
-    words = np.zeros((part.size + 7) // 8, np.uint64)
+    words = buffers.zeros((part.size + 7) // 8, np.uint64)
     unpack_codes(borrowed(data)[at : at + (part.size * width + 7) // 8], width, words)
-    look_up_levels(quantizer, words.view(np.uint8), width, part)
+    look_up_levels(quantizer, buffers.reinterpret(words, np.uint8), width, part)
 
 
 @jit
@@ -134,11 +136,15 @@ def encode_vector(quantizer: Any, rule: int, u: Any, scale: float, shared: int) 
     bits, dim = quantizer.bits, quantizer.dim
     if u.size != dim:
         raise ValueError("u: expected as many coordinates as the quantizer's dim")
-    data, exponent, gain = np.zeros(count_bytes(bits, dim), np.uint8), find_exponent(u), 0.0
-    y, squares = np.empty(dim, np.float32), np.zeros((dim + CHUNK - 1) // CHUNK)
+    data = buffers.zeros(count_bytes(bits, dim), np.uint8)
+    exponent = find_exponent(u)
+    gain = 0.0
+    y = buffers.empty(dim, np.float32)
+    squares = buffers.zeros((dim + CHUNK - 1) // CHUNK)
     if exponent != NOT_FINITE:
         normalise_all(u, exponent, y, squares)
-    deviation, sums = find_deviation(squares, dim), np.zeros(2 * count_chunks(bits, dim))
+    deviation = find_deviation(squares, dim)
+    sums = buffers.zeros(2 * count_chunks(bits, dim))
     if deviation > 0:
         rotate(y, shared)
         encode_all(quantizer, y, deviation, data, sums)
@@ -167,7 +173,7 @@ def write_vector(quantizer: Any, rule: int, u: Any, scale: float, shared: int) -
 @jit
 def copy_bytes(codes: Any) -> Any:
     """Codes of any integer type as an array of bytes, so that the decoder is compiled for one type only."""
-    data = np.empty(codes.size, np.uint8)
+    data = buffers.empty(codes.size, np.uint8)
     for i in range(codes.size):
         data[i] = codes[i]
     return data
@@ -186,7 +192,7 @@ def decode_codes(quantizer: Any, codes: Any, scale: Any, shared: int) -> Any:
 def decode_vector(quantizer: Any, data: Any, scale: float, shared: int, out: Any) -> None:
     """Write the vector that an intact message stands for into `out`, on one core."""
     first, second = read_gain(data, scale)
-    y = np.empty(quantizer.dim, np.float32)
+    y = buffers.empty(quantizer.dim, np.float32)
     decode_all(quantizer, data, y)
     rotate_back(y, shared)
     restore(y, first, second, out)
