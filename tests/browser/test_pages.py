@@ -85,9 +85,13 @@ def test_page_and_what_it_shares_are_light(view, visitor):
 
 @desk
 def test_code_fits_its_column(view):
+    """The chapters' own cells must fit even where they are folded."""
     wide = view.evaluate(
         """() => [...document.querySelectorAll('.bd-article pre')]
-            .filter(e => e.checkVisibility() && e.scrollWidth > e.clientWidth + 2).map(e => e.innerText.slice(0, 80))"""
+            .filter(e => e.closest('.cell_input')
+                ? e.clientWidth && e.scrollWidth > e.clientWidth + 1
+                : e.checkVisibility() && e.scrollWidth > e.clientWidth + 2)
+            .map(e => e.innerText.slice(0, 80))"""
     )
     assert wide == []
 

@@ -1,4 +1,4 @@
-"""On a telephone everything is read: letters in figures, formulas, columns of tables; and code fits the column of a wide screen."""
+"""On a telephone everything is read: letters in figures, formulas, columns of tables."""
 
 import pytest
 
@@ -7,7 +7,6 @@ from .book import PAGES
 pytestmark = pytest.mark.browser
 
 hand = pytest.mark.parametrize("view", [(path, 360, "light") for path in PAGES], indirect=True, ids=PAGES)
-desk = pytest.mark.parametrize("view", [(path, 1300, "light") for path in PAGES], indirect=True, ids=PAGES)
 
 # What is beyond the edge of the screen, or of a box around it, is cut; where the box scrolls, it must fade out to say so.
 # What is folded is unfolded for a moment.
@@ -70,16 +69,6 @@ def test_wide_tables_are_lists(view):
         """() => [...document.querySelectorAll('.bd-article table:not(.dq-stacked)')].filter(table => table.clientWidth
         && table.scrollWidth > table.parentElement.clientWidth + 1 && !table.querySelector('[colspan], [rowspan]'))
         .map(table => table.outerHTML.slice(0, 200))"""
-    )
-    assert wide == []
-
-
-@desk
-def test_code_fits_its_column(view):
-    """Of the chapters' own code, as the formatter leaves it."""
-    wide = view.evaluate(
-        """() => [...document.querySelectorAll('.bd-article .cell_input pre')]
-        .filter(code => code.clientWidth && code.scrollWidth > code.clientWidth + 1).map(code => code.innerText.slice(0, 200))"""
     )
     assert wide == []
 

@@ -195,10 +195,6 @@ def test_the_reference_names_every_public_module():
     assert modules - {"dqlab.theory", "dqlab.experiments"} | papers <= named
 
 
-def test_the_package_is_marked_as_typed():
-    assert (ROOT / "dqlab" / "py.typed").is_file()
-
-
 def test_files_without_types_are_old_ones():
     """The list that mypy leaves out only shrinks: lower the number with it. It names no file that is gone."""
     unchecked = next(o["module"] for o in SETTINGS["tool"]["mypy"]["overrides"] if o.get("ignore_errors"))

@@ -32,6 +32,7 @@ def test_the_wheel_holds_every_file_of_the_library(wheel):
         held = {name for name in archive.namelist() if ".dist-info/" not in name and ".data/" not in name}
     files = (path for path in (ROOT / "dqlab").rglob("*") if path.is_file() and "__pycache__" not in path.parts)
     assert held == {path.relative_to(ROOT).as_posix() for path in files}
+    assert "dqlab/py.typed" in held
 
 
 def test_the_wheel_says_what_it_needs(wheel):
