@@ -8,6 +8,9 @@ PYTEST := $(BIN)/python -m pytest -q -n $(WORKERS)
 SUBMAKE := $(MAKE)
 # The round trip of every quantizer's messages, which is slow to compile with bounds checks.
 MESSAGES := or (ones_own_owes and messages)
+# Examples that take long without compilation. `make test` runs them compiled, and others of their classes both ways.
+LONG_EXAMPLES := and not (EntropyCoded-1 or EntropyCoded-2 or Eden-2)
+SKIP :=
 
 # Many CI images set this. Each of hundreds of processes would then compile all that it imports.
 unexport PYTHONDONTWRITEBYTECODE
@@ -53,7 +56,7 @@ TOGETHER  := $(SUBMAKE) --no-print-directory --jobs=2
 suite = '$(1)=$(PYTEST) --dist loadfile -m "not exhaustive" --suite=$(1) tests'
 
 test: $(TEST) ## style, types, every notebook, and the tests of the library and of the papers' claims
-	@$(STAGES) $(STYLE) $(NOTEBOOKS) 'types and kernels=$(TOGETHER) types kernels MESSAGES=' $(call suite,library)
+	@$(STAGES) $(STYLE) $(NOTEBOOKS) 'types and kernels=$(TOGETHER) types kernels MESSAGES= SKIP="$(LONG_EXAMPLES)"' $(call suite,library)
 
 test-site: $(TEST) book ## build the book, and test the build and one page of each kind; needs Chromium
 	@$(STAGES) $(call suite,site)
@@ -71,7 +74,7 @@ check: $(TEST) ## quick check: style, types, and the tests nearest to what has c
 	@$(BIN)/python -m tests.support.affected $(SINCE)
 
 kernels: $(TEST) ## run the contract tests without compilation, and the message tests compiled with bounds checks
-	NUMBA_DISABLE_JIT=1 $(PYTEST) -k 'not far_below and not second_moments' tests/quantizers/test_contract.py tests/algorithms/test_contract.py tests/algorithms/test_contract_oracles.py tests/bits/test_bits.py
+	NUMBA_DISABLE_JIT=1 $(PYTEST) -k 'not far_below and not second_moments $(SKIP)' tests/quantizers/test_contract.py tests/algorithms/test_contract.py tests/algorithms/test_contract_oracles.py tests/bits/test_bits.py
 	NUMBA_BOUNDSCHECK=1 NUMBA_OPT=0 NUMBA_CACHE_DIR=_build/boundscheck $(PYTEST) --dist loadfile -k 'test_bits.py or compiled_runs $(MESSAGES)' tests/quantizers/test_contract.py tests/bits/test_bits.py tests/algorithms/test_accounting.py
 
 types: $(TEST) ## run mypy, except on the modules that pyproject.toml exempts

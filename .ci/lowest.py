@@ -7,6 +7,7 @@
 The environments stay in _build for the next time. Only Python 3.11 and 3.12 have wheels of all these versions.
 """
 
+import os
 import re
 import subprocess
 import sys
@@ -35,7 +36,7 @@ def install(name: str, pins: list[str], *wanted: str) -> str:
         venv.create(home, with_pip=True)
     constraints = home / "constraints.txt"
     constraints.write_text("\n".join(pins) + "\n", encoding="utf8")
-    pip = [str(python), "-m", "pip", "install", "--quiet", "--disable-pip-version-check"]
+    pip = [str(python), "-m", "pip", "install", "--quiet", "--no-compile", "--disable-pip-version-check"]
     subprocess.run([*pip, "--constraint", str(constraints), *wanted], check=True)
     return str(python)
 
@@ -45,6 +46,8 @@ def main(arguments: list[str]) -> int:
     if sys.version_info >= (3, 13):
         print("Not run: the lowest versions need Python 3.11 or 3.12. Try python3.11 .ci/lowest.py", *arguments)
         return 0 if smoke else 1  # .ci/run goes on with the other tests
+    # Python compiles only the files that the tests import, and must be allowed to store them.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     pins = lowest(tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf8"))["project"])
     if smoke:
         python, tests = install("lowest-library", pins, "--editable", str(ROOT), *SMOKE_NEEDS), SMOKE

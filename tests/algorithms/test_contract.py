@@ -109,6 +109,7 @@ OWN_NORM = {
 QUADRATICS_ONLY = {"dq_hb"}  # whose ranges are a theorem on quadratics and on nothing else
 pytestmark = pytest.mark.filterwarnings("ignore:.*no theorem covers")
 STEPS = 25
+COMPILED = {"gd", "dq_gd"}  # one for each kind of wire
 
 
 def fine(p):
@@ -123,9 +124,17 @@ def run(name, p, quantizer=None, **options):
     return ALGORITHMS[name](p, fine(p) if quantizer is None else quantizer, **options)
 
 
+def run_as_python(monkeypatch):
+    monkeypatch.setattr(execution, "is_compiled", lambda problem, quantizers: False)
+
+
 @pytest.fixture(params=PROBLEMS)
-def p(request):
-    return problem(request.param)
+def p(request, name, monkeypatch):
+    """Every algorithm is compiled with one class of problems, and every class with `COMPILED`. The rest is Python."""
+    chosen = problem(request.param)
+    if name not in COMPILED and not isinstance(chosen, problems.LeastSquares):
+        run_as_python(monkeypatch)
+    return chosen
 
 
 @pytest.fixture(params=ALONE)
@@ -193,7 +202,7 @@ def test_same_seed_same_run(p, name):
 def test_uncompiled_source_gives_the_same_run(name, monkeypatch):
     p = problem("least squares")
     compiled = run(name, p)
-    monkeypatch.setattr(execution, "is_compiled", lambda problem, quantizers: False)
+    run_as_python(monkeypatch)
     assert np.allclose(run(name, p).iterates, compiled.iterates, rtol=1e-9, atol=1e-12)
 
 
@@ -212,8 +221,8 @@ def test_inputs_stay_in_the_prescribed_ranges(p, name):
 
 @pytest.mark.parametrize("name", QUANTIZED)
 def test_the_limit_of_high_rate_is_the_unquantized_method(p, name, monkeypatch):
-    if p is not problem("least squares"):  # one compiled box is enough: the others are their source, line for line
-        monkeypatch.setattr(execution, "is_compiled", lambda problem, quantizers: False)
+    if name not in COMPILED or p is not problem("least squares"):  # one loop is compiled with Identity
+        run_as_python(monkeypatch)
     quantized, plain = run(name, p, dqq.Identity(p.dim)), run(CONTRACTS[name].limit, p)
     assert np.allclose(quantized.iterates, plain.iterates, rtol=1e-9, atol=1e-12)
 
@@ -358,7 +367,9 @@ def gradient_only():
     return Sphere(np.ones(6), 2.0, 1.0, 6)
 
 
-def test_a_learners_problem_needs_a_value_only_to_record_losses(name):
+def test_a_learners_problem_needs_a_value_only_to_record_losses(name, monkeypatch):
+    if name not in COMPILED:
+        run_as_python(monkeypatch)
     p = gradient_only()
     assert run(name, p, record=()).distance[-1] < 1e-3
     with pytest.raises(TypeError, match=r"@value.register\(Sphere\)"):

@@ -22,6 +22,7 @@ ORACLES = {
 }
 STEPS, N, K = 25, 6, 3
 LEVELS = (4096, 1000, 512)
+KINDS = ["shared", "spread", "logistic"]
 
 
 @cache
@@ -54,8 +55,10 @@ def name(request):
     return request.param
 
 
-@pytest.fixture(params=["shared", "spread", "logistic"])
-def p(request):
+@pytest.fixture(params=KINDS)
+def p(request, name, monkeypatch):
+    if request.param == "logistic" and name != "nq_gd_workers":  # one loop is compiled with this class of problems
+        monkeypatch.setattr(execution, "is_compiled", lambda problem, quantizers: False)
     return mean(request.param)
 
 
@@ -278,7 +281,9 @@ def test_one_problem_alone_is_no_mean(name):
 # ---- the problems
 
 
-def test_what_the_mean_claims_is_measured(p):
+@pytest.mark.parametrize("kind", KINDS)
+def test_what_the_mean_claims_is_measured(kind):
+    p = mean(kind)
     measured = p.certify(dq.stream(1, "certify"))
     assert measured["gradient_at_minimiser"] < 1e-14
     assert p.mu * (1 - 1e-9) <= measured["least_curvature"] <= measured["greatest_curvature"] <= p.L * (1 + 1e-9)

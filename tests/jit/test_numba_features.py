@@ -92,7 +92,15 @@ def copy_numba_without(name, folder):
     return copy
 
 
-@pytest.mark.parametrize("name", sorted({re.split("[:.]", name)[-1] for name in NAMES}))
+def list_attributes():
+    """The last part of every private name. Each costs a copy of numba, so all but one per feature are exhaustive."""
+    attribute = {name: re.split("[:.]", name)[-1] for name in NAMES}
+    first = {attribute[feature.names[0]] for feature in features.FEATURES.values()}
+    others = set(attribute.values()) - first
+    return [*sorted(first), *(pytest.param(name, marks=pytest.mark.exhaustive) for name in sorted(others))]
+
+
+@pytest.mark.parametrize("name", list_attributes())
 def test_without_a_private_name_results_are_the_same_and_one_warning_names_it(name, tmp_path):
     copy = copy_numba_without(name, tmp_path)
     _, (warning,) = run_every_feature(tmp_path)

@@ -32,6 +32,7 @@ def run_twice(code, folder):
     return printed
 
 
+@pytest.mark.exhaustive  # CI runs it through .ci/lowest.py, and test_readme.py runs the examples with the shared cache
 def test_the_readme_examples_with_an_empty_and_a_full_cache(tmp_path):
     readme = (ROOT / "README.md").read_text(encoding="utf8")
     scripts, outputs = zip(*re.findall(r"```python\n(.*?)```\s*```text\n(.*?)```", readme, flags=re.S))
