@@ -1,4 +1,4 @@
-# For conda and Binder: the library, the book and the assignments, with the ranges of pyproject.toml (tests/repo/test_house.py compares them).
+# For conda, and for Binder on the published site: the library, the book and the assignments, with the ranges of pyproject.toml (tests/repo/test_house.py compares them).
 # Tests, JAX and PyTorch come by pip: pip install -e ".[test,jax,torch]"
 name: dqlab
 channels: [conda-forge]

@@ -18,6 +18,7 @@ from collections import Counter
 from pathlib import Path
 from typing import NamedTuple
 
+import native  # noqa: F401
 import nbformat
 
 ROOT = Path(__file__).resolve().parents[1]

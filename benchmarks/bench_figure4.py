@@ -2,6 +2,7 @@
 
 import time
 
+import native  # noqa: F401
 import numpy as np
 
 import dqlab as dq

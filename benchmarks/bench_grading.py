@@ -13,6 +13,8 @@ import tempfile
 import time
 from pathlib import Path
 
+import native  # noqa: F401
+
 from dqlab.grading import autograder, grade, sandbox
 
 ROOT = Path(__file__).resolve().parents[1]

@@ -6,6 +6,7 @@ networks grow from 500 nodes on.
 
 import time
 
+import native  # noqa: F401
 import numpy as np
 from scipy.special import stdtrit
 

@@ -9,6 +9,7 @@ import time
 from functools import partial
 from typing import Any
 
+import native  # noqa: F401
 import numpy as np
 import torch
 from race_models import TASKS, compute_loss

@@ -5,6 +5,7 @@ A turn is a few calls, of which the first does not count: it finds the caches as
 
 import time
 
+import native  # noqa: F401
 import numba
 import numpy as np
 

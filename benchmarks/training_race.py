@@ -17,6 +17,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
+import native  # noqa: F401
 import numpy as np
 import pandas as pd
 import slow_links

@@ -128,8 +128,8 @@ def install_first(site: Path, repository: str, base: str) -> None:
         else:
             notebook["cells"].insert(notebook["cells"].index(first), start)
         path.write_text(json.dumps(notebook, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
+    shutil.copytree(ROOT / ".binder", site / ".binder")
     needs = (ROOT / "environment.yml").read_text(encoding="utf-8")
-    (site / ".binder").mkdir()
     (site / ".binder" / "environment.yml").write_text(needs.replace("- -e .", f"- dqlab @ git+{repository}"))
 
 

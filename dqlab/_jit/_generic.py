@@ -41,8 +41,8 @@ def jit(function=None, *, parallel=False, inline="never", fastmath=False, cache=
         Whether only compiled code calls the function: what would let Python call it takes long to compile where arguments have many
         arrays. Python then runs the source.
     cache : bool, optional
-        Whether the compiled code is cached on disk for later sessions, until any source that it depends on changes. By default only
-        dqlab's own functions are cached.
+        Whether the compiled code is cached on disk for later sessions, until any code or constant that it depends on changes.
+        By default it is, unless dqlab cannot tell what it depends on.
 
     Returns
     -------
@@ -65,8 +65,7 @@ def jit(function=None, *, parallel=False, inline="never", fastmath=False, cache=
     # Nobody calls the library's own functions from C, and what C would call takes time to compile. Python calls what is not `inner`.
     options |= wrappers.build_options(from_python=not inner, from_c=not (inner or own))
     compiled = build_dispatcher(function, nogil=True, error_model="numpy", nopython=True, **options)
-    cache = own if cache is None else cache
-    if cache and features.use("cache"):
+    if (cache or cache is None) and features.use("cache"):
         compiled._cache = KernelCache(compiled, lambda value: isinstance(value, Verb))
     return compiled
 

@@ -7,13 +7,13 @@ The name contains the digest that names the kernel's file (see `_jit.numbering`)
 
 from __future__ import annotations
 
-import pickle
+from collections.abc import Collection
 from typing import Any, NamedTuple
 
 import llvmlite.binding as llvm
 
+from . import cache_classes, features
 from . import cache_files as files
-from . import features
 
 LARGE = 400
 """How many instructions make a function one that LLVM would not copy into its callers anyway."""
@@ -48,7 +48,7 @@ def load(name: str) -> Any:
 
         data = files.read(name)
         try:
-            by_name, parts, payload = pickle.loads(data)
+            by_name, parts, payload = cache_classes.unpickle(data)
         except Exception as error:
             raise LookupError(name) from error
         for part in parts:
@@ -60,16 +60,18 @@ def load(name: str) -> Any:
     return _present[name]
 
 
-def save(name: str, result: Any, copied: bool) -> None:
-    """Keep a kernel that has just been compiled; with `copied` its callers get its code, however long it is."""
-    import cloudpickle
+def save(name: str, result: Any, copied: bool, local_classes: Collection[type] = ()) -> None:
+    """Keep a kernel that has just been compiled; with `copied` its callers get its code, however long it is.
 
+    `local_classes` are those of its classes that cannot be imported.
+    """
     by_name = not copied and features.use("linking") and is_large(result)
     if by_name:
         show_names(result)
     parts = [part.name for part in result.reload_init if isinstance(part, Part)]
     others = [other for other in result.reload_init if not isinstance(other, Part)]
-    files.write(name, cloudpickle.dumps((by_name, parts, result._replace(reload_init=others)._reduce())))
+    content = (by_name, parts, result._replace(reload_init=others)._reduce())
+    files.write(name, cache_classes.pickle_kernel(content, local_classes))
     _add(name, result, by_name)
 
 
@@ -77,7 +79,8 @@ def _add(name: str, result: Any, by_name: bool) -> None:
     if by_name:
         result.library._shared_module = llvm.parse_assembly("")
         result.library._reload_init.add(Part(name))
-    _present[name] = result
+    # An equal function may get this result too, and numba refuses to record its timers in the same metadata.
+    _present[name] = result._replace(metadata=None)
 
 
 def is_large(result: Any) -> bool:

@@ -7,7 +7,7 @@ checkouts, environments and processes with the same sources share their kernels,
 import contextlib
 import hashlib
 import platform
-import sys
+import re
 from collections.abc import Callable
 from typing import Any
 
@@ -16,12 +16,15 @@ import numba
 import numpy as np
 from numba import config
 
-from . import _linking, features
-from .cache_files import folder, kept
+from . import _linking, cache_history, features, portable
+from .cache_classes import is_importable
+from .cache_files import USER_PREFIX, folder, get_user_folder, kept
 from .cache_key import Reach
+from .cache_values import Description, name_of
 
 _SETTINGS = ("OPT", "BOUNDSCHECK", "DEBUGINFO_DEFAULT", "LOOP_VECTORIZE", "SLP_VECTORIZE", "USING_SVML")
 _FORMAT = "large kernels by name"  # part of the digest: files of another format are not read
+_LONGEST_NAME = 100  # characters of a function's name in that of its file
 
 
 class KernelCache:
@@ -47,52 +50,69 @@ class KernelCache:
         from .numbering import number_next
 
         target_context.refresh()
-        name, _ = self._name(sig, target_context.codegen())
-        if not name:
-            return None
-        with contextlib.suppress(LookupError):
-            return _linking.load(name)
-        number_next(self._dispatcher.py_func, name)
+        names, reach = self._list_names(sig, target_context.codegen())
+        for name in names:
+            with contextlib.suppress(LookupError):
+                result = _linking.load(name)
+                reach.mark_resolved()
+                return result
+        if names:
+            number_next(self._dispatcher.py_func, names[0])
         return None
 
     def save_overload(self, sig: Any, result: Any) -> None:
         """Cache a kernel that has just been compiled."""
-        name, reach = self._name(sig, result.library.codegen)
-        if name and not result.lifted and not result.library.has_dynamic_globals:
-            if reach.parallel:  # before 0.63 numba starts no threads when it loads a caller, which then crashes
-                result = result._replace(reload_init=[*result.reload_init, numba.get_num_threads])
-            _linking.save(name, result, copied=self._dispatcher.targetoptions.get("forceinline", False))
+        names, reach = self._list_names(sig, result.library.codegen)
+        if not names or result.lifted or result.library.has_dynamic_globals or self._returns_local_class(result):
+            return
+        if reach.parallel:  # before 0.63 numba starts no threads when it loads a caller, which then crashes
+            result = result._replace(reload_init=[*result.reload_init, numba.get_num_threads])
+        local_classes = [cls for cls in reach.classes if not is_importable(cls)]
+        # A caller in numba's own cache loads what it calls by name without a `Reach`, and would miss local classes.
+        copied = bool(local_classes or self._dispatcher.targetoptions.get("forceinline"))
+        _linking.save(names[0], result, copied, local_classes)
 
     def flush(self) -> None:
         """Nothing to do: a kernel whose sources changed has another name."""
 
-    def _name(self, sig: Any, codegen: Any) -> tuple[str | None, Reach]:
-        """The name of the kernel's file (None for a kernel that is not to be cached), and what the kernel reaches."""
+    def _list_names(self, sig: Any, codegen: Any) -> tuple[list[str], Reach]:
+        """The kernel's file names, for this processor first, and what it reaches. No names if it cannot be cached."""
         from numba.core.sigutils import normalize_signature
 
         arguments, _ = normalize_signature(sig)
         reach = Reach(self._dispatcher, arguments, self._is_verb)
-        if not all(_is_kept(value) for value in [*reach.classes.values(), *reach.registered]):
-            return None, reach
+        if not _is_cacheable(reach):
+            return [], reach
         made_by = [_FORMAT, platform.python_version(), numba.__version__, llvmlite.__version__, np.__version__]
         made_by += [str(getattr(config, name, None)) for name in _SETTINGS]
         made_by += filter(features.has, features.FEATURES)
-        text = repr((reach.digest(), [str(a) for a in arguments], codegen.magic_tuple(), made_by))
-        function = self._dispatcher.py_func
-        name = f"{function.__module__}.{function.__qualname__}".replace("<locals>.", "").replace("<lambda>", "lambda")
-        return f"{name}-{hashlib.blake2b(text.encode(), digest_size=16).hexdigest()}.kernel", reach
+        prefix = USER_PREFIX if reach.has_user_code else ""
+        function = re.sub(r"[^\w.]", "", name_of(self._dispatcher.py_func), flags=re.ASCII)[:_LONGEST_NAME]
+        names = []
+        for target in portable.list_targets(codegen.magic_tuple()):
+            text = repr((reach.digest(), target, made_by))
+            names.append(f"{prefix}{function}-{hashlib.blake2b(text.encode(), digest_size=16).hexdigest()}.kernel")
+        return names, reach
+
+    def _returns_local_class(self, result: Any) -> bool:
+        """Whether Python gets a class that cannot be imported: the machine code contains a copy of this process's."""
+        if self._dispatcher.targetoptions.get("no_cpython_wrapper"):
+            return False
+        returned = Description(self._is_verb)
+        returned.add_type(result.signature.return_type)
+        return not all(map(is_importable, returned.references))
 
 
-def _is_kept(value: Any) -> bool:
-    """Whether a class can be found again by name, or a kernel's author wants it cached."""
-    if isinstance(value, type):
-        found: Any = sys.modules.get(value.__module__)
-        for part in value.__qualname__.split("."):
-            found = getattr(found, part, None)
-        return found is value and value.__module__ != "__main__"
-    return isinstance(getattr(value, "_cache", None), KernelCache)
+def _is_cacheable(reach: Reach) -> bool:
+    if not reach.is_complete:
+        return False
+    if reach.has_user_code and cache_history.is_numba_extended():
+        return False
+    # Whoever registers a kernel with ``cache=False`` does not want its code in the files of its callers either.
+    return all(isinstance(kernel._cache, KernelCache) for kernel in reach.registered)
 
 
 if __name__ == "__main__":
-    found = kept(folder())
-    print(f"{folder()}: {len(found)} compiled kernels, {sum(size for _, size, _ in found) / 1e6:.0f} MB")
+    for place in (folder(), get_user_folder()):
+        found = kept(place)
+        print(f"{place}: {len(found)} compiled kernels, {sum(size for _, size, _ in found) / 1e6:.0f} MB")

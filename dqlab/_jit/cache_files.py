@@ -1,6 +1,7 @@
 """Where compiled kernels are kept: a folder of the user's, in which the least recently used make room for others.
 
-Kernels in ``$DQLAB_KERNELS``, such as the instructor's while notebooks are graded, are also read, but never written.
+Kernels in ``$DQLAB_KERNELS``, such as the instructor's while notebooks are graded, are also read, but never written; so are
+portable kernels. Kernels with users' code have a folder of their own, which is never shared: they may contain solutions.
 """
 
 import contextlib
@@ -13,8 +14,12 @@ from pathlib import Path
 
 from numba import config
 
+from . import portable
+
 LIMIT = 10**9
-"""How many bytes the folder may hold."""
+"""How many bytes a folder may hold."""
+USER_PREFIX = "user-"  # of the name of a kernel with users' code
+USER_FOLDER = "dqlab-user-kernels"
 
 _CHECK_EVERY = 200  # kernels that one process writes between two checks of the folder's size
 _written = itertools.count()  # from 0: many processes write only a few kernels, and each looks at the size once
@@ -31,15 +36,22 @@ def folder() -> Path:
     return platformdirs.user_cache_path("dqlab", appauthor=False) / "kernels"
 
 
-def places() -> list[Path]:
-    """The folders that are searched for kernels."""
-    shared = os.environ.get("DQLAB_KERNELS")
-    return [folder(), Path(shared)] if shared else [folder()]
+def get_user_folder() -> Path:
+    """Where kernels with users' code are cached."""
+    return folder().with_name(USER_FOLDER)
+
+
+def places(name: str = "") -> list[Path]:
+    """The folders that are searched for the kernel with this name. It is written to the first."""
+    if name.startswith(USER_PREFIX):
+        return [get_user_folder()]
+    shared = [os.environ.get("DQLAB_KERNELS"), portable.find_folder()]
+    return [folder(), *(Path(place) for place in shared if place)]
 
 
 def read(name: str) -> bytes:
     """The kernel with this name; a LookupError if there is none."""
-    for path in [place / name for place in places()]:
+    for path in [place / name for place in places(name)]:
         with contextlib.suppress(OSError):
             data = path.read_bytes()
             with contextlib.suppress(OSError):
@@ -50,7 +62,7 @@ def read(name: str) -> bytes:
 
 def write(name: str, data: bytes) -> None:
     """Keep a kernel. Another process sees the whole file or none."""
-    path = folder() / name
+    path = places(name)[0] / name
     temporary = path.with_name(f".{uuid.uuid4().hex}-{name}")  # containers that share a folder share pids, too
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -61,10 +73,12 @@ def write(name: str, data: bytes) -> None:
             temporary.unlink(missing_ok=True)
     except OSError as error:
         bring(name, data)
-        _say_once(f"{path.parent} ({error.strerror})")
+        _say_once(f"{path.parent.parent} ({error.strerror})")
         return
     if next(_written) % _CHECK_EVERY == 0:
-        make_room(path.parent)
+        make_room(folder())
+        if os.path.isdir(get_user_folder()):
+            make_room(get_user_folder())
 
 
 def bring(name: str, data: bytes) -> None:

@@ -1,25 +1,27 @@
 """What the machine code of a kernel depends on: all the code, classes and constants that the compiler can reach from it.
 
-numba resolves names when it compiles. So its whole input is the bytecode of a function, the values of the globals that it names and, for
-every verb that it calls, the kernels of the classes involved. A digest of these tells whether a cached kernel is still valid, wherever its
-source lies. Comments and docstrings do not count.
+numba resolves names when it compiles. So its whole input is the bytecode of a function, the values of the globals that
+it names and, for every generic function that it calls, the kernels of the classes involved. A digest of these live
+objects tells whether a cached kernel is still valid, wherever its source lies. Comments and docstrings do not count.
 """
 
-import enum
 import hashlib
 import types as python
-from collections.abc import Callable, Iterator
-from pathlib import Path
+from collections.abc import Callable, Iterable
 from typing import Any
 
-import numpy as np
 from numba import types
 from numba.extending import is_jitted
 
-from .._provenance.bytecode import nested, text_of
-from .._provenance.sources import is_installed
+from . import cache_classes, cache_history
+from .cache_values import Description, is_library, is_named_tuple, name_of
 
-_CONSTANTS = (type(None), bool, int, float, complex, str, bytes, enum.Enum, np.generic, np.dtype, types.Type)
+_ATTRIBUTES: dict[Callable[..., Any], str] = {}
+
+
+def declare_attribute(function: Callable[..., Any], name: str) -> None:
+    """Declare that the ``overload`` of `function` compiles the class attribute `name` of its argument."""
+    _ATTRIBUTES[function] = name
 
 
 class Reach:
@@ -32,117 +34,122 @@ class Reach:
     arguments : iterable of numba types
         The argument types that it is compiled for.
     is_verb : callable
-        Whether a value is a verb, whose kernels are looked up by class.
+        Whether a value is a generic function, whose kernels are looked up by class.
 
     Attributes
     ----------
-    classes : dict
-        The reached NamedTuples by name.
+    classes : list
+        The reached NamedTuples.
     registered : list
-        The kernels that reached verbs have for them.
+        The kernels that the reached generic functions have for them.
     parallel : bool
         Whether a reached function is compiled with ``parallel=True``.
+    has_user_code : bool
+        Whether a reached function or class is not dqlab's.
+    is_complete : bool
+        Whether the digest determines the machine code. If not, the kernel must not be cached.
     """
 
-    def __init__(self, dispatcher: Any, arguments: Any, is_verb: Callable[[Any], bool]) -> None:
-        self.classes: dict[str, type] = {}
+    def __init__(self, dispatcher: Any, arguments: Iterable[types.Type], is_verb: Callable[[Any], bool]) -> None:
+        self.classes: list[type] = []
         self.registered: list[Any] = []
         self.parallel = False
+        self.has_user_code = False
+        self.is_complete = True
         self._is_verb = is_verb
-        self._verbs: dict[int, Any] = {}
-        self._texts: set[str] = set()
-        self._waiting: list[Any] = [dispatcher, *(cls for a in arguments for cls in classes_of(a))]
-        self._seen: dict[int, Any] = {}
+        self._verbs: list[Any] = []
+        self._readers: list[Callable[..., Any]] = []
+        self._bindings: dict[tuple[Any, type], type | None] = {}
+        self._texts: list[str] = []
+        # Objects are referred to by their number: the functions that one factory makes all have the same name.
+        self._numbers: dict[int, tuple[int, Any]] = {}
+        self._waiting: list[Any] = []
+
+        root = Description(is_verb)
+        root.add_value(dispatcher)
+        for argument in arguments:
+            root.add_type(argument)
+        self._record(root)
         while self._waiting:
-            self._visit(self._waiting.pop())
+            self._visit(self._waiting.pop(0))
             if not self._waiting:
-                self._waiting.extend(self._kernels())
+                self._bind_classes()
 
     def digest(self) -> str:
         """A digest that is the same in every process, and changes whenever the machine code could change."""
-        return hashlib.blake2b("\0".join(sorted(self._texts)).encode(), digest_size=16).hexdigest()
+        return hashlib.blake2b("\0".join(self._texts).encode(), digest_size=16).hexdigest()
+
+    def mark_resolved(self) -> None:
+        """Tell the generic functions that compiled code uses their kernels, as compiling it would have."""
+        for (verb, _), registered_class in self._bindings.items():
+            if registered_class is not None:
+                verb._resolved.add(registered_class)
+
+    def _record(self, description: Description) -> None:
+        """Add a description to the digest, and queue the objects that it refers to."""
+        for value in description.references:
+            if id(value) not in self._numbers:
+                self._numbers[id(value)] = (len(self._numbers), value)  # stored, so that no other value gets its id
+                self._waiting.append(value)
+        numbers = [self._numbers[id(value)][0] for value in description.references]
+        self._texts.append(f"{description.texts} {numbers}")
+        self.is_complete &= description.is_complete
 
     def _visit(self, value: Any) -> None:
-        if id(value) in self._seen:
-            return
-        self._seen[id(value)] = value  # kept, so that no other value gets its id
+        description = Description(self._is_verb)
+        self.has_user_code |= not is_library(value)
         if is_jitted(value):
             self.parallel |= bool(value.targetoptions.get("parallel"))
-            options = sorted((name, _same_everywhere(option)) for name, option in value.targetoptions.items())
-            self._texts.add(f"{name_of(value.py_func)} {options} {self._text(value.py_func)}")
+            description.add_dispatcher(value)
+            self.is_complete &= cache_history.is_dispatcher_unchanged(value, description)
         elif self._is_verb(value):
-            self._verbs[id(value)] = value
-        elif isinstance(value, python.FunctionType):
-            self._texts.add(f"{name_of(value)} {self._text(value)}")
-        elif isinstance(value, type) and hasattr(value, "_fields"):
-            self.classes[name_of(value)] = value
-            defaults = getattr(value, "_field_defaults", {})
-            self._texts.add(f"{name_of(value)} {value._fields} {self._values(defaults)}")
-            self._waiting.extend(base for base in value.__mro__[1:] if hasattr(base, "_fields"))
+            self._verbs.append(value)
+            description.add_value((name_of(value), *value._compiled_signature.parameters))
+            description.add_value(value._defaults[value._needed :])
+        elif is_named_tuple(value):
+            self.classes.append(value)
+            description.add_value((cache_classes.assign_label(value), cache_classes.is_importable(value)))
+            description.add_named_tuple(value)
+        else:
+            if value in _ATTRIBUTES:
+                self._readers.append(value)
+            description.add_function(value)
+        self._record(description)
 
-    def _kernels(self) -> Iterator[Any]:
-        """The kernels of the reached verbs for the reached classes, except those already visited."""
-        for verb in self._verbs.values():
-            for cls in [*self.classes.values(), object]:
-                kernel = verb._kernels.get(cls)
-                if is_jitted(kernel) and id(kernel) not in self._seen:
-                    self._texts.add(f"{name_of(verb)} of {name_of(cls)}: {name_of(kernel)}")
-                    self.registered.append(kernel)
-                    yield kernel
+    def _bind_classes(self) -> None:
+        """Record what the compiler looks up by class: the kernels of generic functions, and declared attributes."""
+        for cls in self.classes:
+            for verb in self._verbs:
+                if (verb, cls) not in self._bindings:
+                    self._bind_kernel(verb, cls)
+            for reader in self._readers:
+                if (reader, cls) not in self._bindings:
+                    self._bind_attribute(reader, cls)
 
-    def _text(self, function: Any) -> str:
-        """A function's own code, with what its names refer to; these objects are then visited in turn."""
-        parts = list(nested(function.__code__))
-        names = {name for code in parts for name in code.co_names}
-        named = {name: function.__globals__[name] for name in names if name in function.__globals__}
-        modules = [value for value in named.values() if isinstance(value, python.ModuleType)]
-        for module in modules:  # grows while a name like dq.streams.uniform is followed
-            if is_own(module):
-                found = {f"{module.__name__}.{name}": getattr(module, name) for name in names if hasattr(module, name)}
-                modules.extend(v for v in found.values() if isinstance(v, python.ModuleType) and v not in modules)
-                named |= found
-        cells = [cell.cell_contents for cell in function.__closure__ or ()]
-        return f"{' '.join(map(text_of, parts))} {self._values([function.__defaults__, cells])} {self._values(named)}"
+    def _bind_kernel(self, verb: Any, cls: type) -> None:
+        registered_class = verb._class_of(cls)
+        kernel = verb._kernels.get(registered_class)
+        if not is_jitted(kernel) or registered_class in verb._python_only:
+            self._bindings[verb, cls] = None
+            return
+        self._bindings[verb, cls] = registered_class
+        self.registered.append(kernel)
+        description = Description(self._is_verb)
+        description.add_value((verb, cls, kernel))
+        self.is_complete &= cache_history.is_unchanged((verb, cls), description)
+        self._record(description)
 
-    def _values(self, value: Any) -> str:
-        """Constants as text, everything else by name."""
-        if isinstance(value, _CONSTANTS):
-            return f"{type(value).__name__} {value!r}"
-        if isinstance(value, np.ndarray):
-            return f"array {value.dtype} {value.shape} {hashlib.blake2b(value.tobytes(), digest_size=16).hexdigest()}"
-        if isinstance(value, (tuple, list)):
-            self._waiting.append(type(value))
-            return f"{type(value).__name__} [{', '.join(map(self._values, value))}]"
-        if isinstance(value, dict):
-            return ", ".join(f"{name}: {self._values(value[name])}" for name in sorted(value, key=str))
-        self._waiting.append(value)
-        return name_of(value)
-
-
-def classes_of(numba_type: Any) -> Iterator[type]:
-    """The NamedTuple classes in a numba type, also inside others."""
-    if hasattr(numba_type, "instance_class"):
-        yield numba_type.instance_class
-    fields: Any = numba_type if isinstance(numba_type, types.BaseTuple) else ()
-    for field in fields:
-        yield from classes_of(field)
-
-
-def name_of(value: Any) -> str:
-    """Module and name of a function, a class, a module or a verb; for any other value its class."""
-    value = getattr(value, "py_func", value)
-    if isinstance(value, python.ModuleType):
-        return value.__name__
-    named = value if hasattr(value, "__qualname__") else type(value)
-    return f"{named.__module__}.{named.__qualname__}"
-
-
-def is_own(module: python.ModuleType) -> bool:
-    """Whether a module is dqlab's or the user's own; for others only versions are compared."""
-    name, file = module.__name__.partition(".")[0], getattr(module, "__file__", None)
-    return name in ("dqlab", "__main__") or (file is not None and not is_installed(Path(file)))
-
-
-def _same_everywhere(value: Any) -> str:
-    """`repr`, with the elements of a set in an order that is the same in every process."""
-    return repr(sorted(value, key=repr) if isinstance(value, (set, frozenset)) else value)
+    def _bind_attribute(self, reader: Callable[..., Any], cls: type) -> None:
+        self._bindings[reader, cls] = None
+        name = _ATTRIBUTES[reader]
+        if name in getattr(cls, "_fields", ()) or not hasattr(cls, name):
+            return
+        member = getattr(cls, name)
+        description = Description(self._is_verb)
+        description.add_value((reader, cls))
+        if isinstance(member, property) and isinstance(member.fget, python.FunctionType):
+            description.add_function(member.fget)
+        else:
+            description.add_value(member)
+        self.is_complete &= cache_history.is_unchanged((reader, cls), description)
+        self._record(description)

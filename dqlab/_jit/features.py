@@ -39,8 +39,10 @@ FEATURES = {
             "numba.core.compiler:CompileResult.lifted",
             "numba.core.compiler:CompileResult.reload_init",
             "numba.core.compiler:Compiler.compile_extra",
+            "numba.core.funcdesc:FunctionDescriptor.uid",
             "numba.core.registry:cpu_target",
             "numba.core.sigutils:normalize_signature",
+            "numba.core.typing.templates:builtin_registry",
         ),
     ),
     "linking": Feature(

@@ -12,6 +12,7 @@ from typing import Any
 from numba.core.bytecode import FunctionIdentity
 from numba.core.compiler import Compiler
 
+LOWEST_NUMBER = 2**32  # numba's own counter stays far below
 _numbers: dict[FunctionType, int] = {}
 
 
@@ -33,7 +34,7 @@ class NumberingCompiler(Compiler):
     """
 
     def compile_extra(self, func: Any) -> Any:
-        numbers: Any = itertools.count(int.from_bytes(os.urandom(8), "little"))
+        numbers: Any = itertools.count(LOWEST_NUMBER + int.from_bytes(os.urandom(8), "little"))
         if func in _numbers:
             numbers = itertools.chain([_numbers.pop(func)], numbers)
         # numba holds its global compiler lock here, so no other thread's function sees this counter.

@@ -12,27 +12,18 @@ from pathlib import Path
 from typing import Any
 
 import numba
-from llvmlite import binding, ir
+from llvmlite import ir
 from numba.core import cgutils, types
 from numba.extending import intrinsic
+
+from . import portable
 
 COMPILED = not getattr(numba.config, "DISABLE_JIT", 0)
 INT, BITS, BYTE = ir.IntType(64), ir.IntType(32), ir.IntType(8)
 LANES = {types.float32: ir.VectorType(ir.FloatType(), 8), types.float64: ir.VectorType(ir.DoubleType(), 4)}
 
-
-def _read_cpu_features() -> str:
-    """The processor features that numba compiles for: those of ``NUMBA_CPU_FEATURES``, or else the host's."""
-    asked = getattr(numba.config, "CPU_FEATURES", None)
-    if asked is not None:
-        return asked
-    try:
-        return binding.get_host_cpu_features().flatten() if getattr(numba.config, "ENABLE_AVX", True) else ""
-    except RuntimeError:  # LLVM cannot tell on this system
-        return ""
-
-
-WIDE = COMPILED and "+avx512vbmi" in _read_cpu_features()
+# Portable kernels use narrow registers, and kernels that work together must agree on the width.
+WIDE = COMPILED and "avx512vbmi" in portable.read_cpu_features() and portable.find_folder() is None
 """Whether numba compiles for AVX-512 with VBMI: registers of 64 bytes, products of 64-bit integers, and any byte moved anywhere."""
 REGISTER = 64 if WIDE else 32  # bytes
 FULL = {kind: ir.VectorType(lanes.element, lanes.count * REGISTER // 32) for kind, lanes in LANES.items()}

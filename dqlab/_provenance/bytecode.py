@@ -73,6 +73,11 @@ def uses(code: CodeType, package: str = "") -> Uses:
     return Uses(imports, frozenset(modules), frozenset(names), strings=frozenset(_find_strings(code)))
 
 
+def list_names(code: CodeType) -> set[Names]:
+    """The dotted names that a function reads from its module and from enclosing functions."""
+    return {name for part in nested(code) for name in _read(part, code.co_freevars)}
+
+
 def _find_strings(code: CodeType) -> Iterator[str]:
     """The string constants of a function, also inside constant tuples and sets, without docstrings."""
     constants = [constant for part in nested(code) for constant in part.co_consts[_has_docstring(part) :]]

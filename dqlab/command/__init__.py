@@ -9,6 +9,7 @@ from .cost import bits
 from .distortion import distortion as measure_distortion
 from .example import example
 from .names import known
+from .precompile import precompile
 from .race import plot, run
 from .teaching import assignments, grade, leaderboard, public_copy
 
@@ -37,6 +38,7 @@ for command in (
     measure_distortion,
     known,
     book,
+    precompile,
     assignments,
     grade,
     leaderboard,

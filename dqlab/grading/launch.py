@@ -10,6 +10,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
+from .._jit.cache_files import USER_FOLDER
 from . import sandbox, watch
 
 
@@ -75,7 +76,8 @@ def run(data, student, autograder, limits, hidden=(), caches=None, keep=None):
         (folder / "job.json").write_text(json.dumps(job), encoding="utf8")
         failed = _process(folder, student, 2 * limits.patience * limits.seconds + 900)
         if failed is None and keep:
-            shutil.copytree(folder / "caches", keep, dirs_exist_ok=True)
+            # Other notebooks start from these caches, and must not find this one's code there.
+            shutil.copytree(folder / "caches", keep, dirs_exist_ok=True, ignore=shutil.ignore_patterns(USER_FOLDER))
         return json.loads(result.read_text(encoding="utf8")) if failed is None else failed
 
 

@@ -9,6 +9,7 @@ from numba.extending import overload
 
 from .. import _checks
 from .._jit._generic import generic, jit
+from .._jit.cache_key import declare_attribute
 
 
 def read_minimiser(problem: Any) -> np.ndarray:
@@ -29,6 +30,9 @@ def _select_reader(problem: Any) -> Callable[[Any], Any]:
         return lambda problem: getter(problem)
     constant = np.array(() if member is None or "minimiser" in fields else member, np.float64)
     return lambda problem: constant
+
+
+declare_attribute(read_minimiser, "minimiser")
 
 
 @generic(inner=True)

@@ -76,6 +76,7 @@ def test_published_notebooks_install_what_they_need(online, monkeypatch):
     assert f"git+{REPOSITORY}" in cells[1].source
     needs = yaml.safe_load((online.SITE / ".binder" / "environment.yml").read_text())["dependencies"]
     assert needs[-1]["pip"][-1] == f"dqlab @ git+{REPOSITORY}"
+    assert "dqlab precompile" in (online.SITE / ".binder" / "postBuild").read_text()
 
 
 @pytest.mark.parametrize("builder, revision", [("", "course"), ("You/dqlab", "abc123"), ("you/private", "course")])

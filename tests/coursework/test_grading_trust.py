@@ -271,6 +271,15 @@ def test_without_bubblewrap_walls_of_python_stand(graded, root, folder, port, mo
     assert result["forged"] is None and result["replaced"] == []
 
 
+def test_the_caches_that_students_inherit_have_no_code_of_the_reference(root, tmp_path):
+    compiled = "import dqlab as dq, pathlib, os\ndq.jit(lambda x: dq.streams.mix(x))(1)"
+    cached = "assert list(pathlib.Path(os.environ['NUMBA_CACHE_DIR']).rglob('*__main__*'))"
+    data = notebook(SQUARE, compiled, cached, THIRD)
+    result = launch.run(data, "ada", autograder.load("tiny", root), sandbox.Limits(120, 60), keep=tmp_path)
+    assert result["errors"] == []
+    assert not list(tmp_path.rglob("*__main__*"))
+
+
 def test_a_machine_that_fails_the_reference_grades_nobody(root, folder, tmp_path, monkeypatch):
     monkeypatch.setattr(launch, "run", lambda *a, **k: {"tests": {}, "lost": {}})
     monkeypatch.setattr(grade.Setting, "key", lambda *a: "other")

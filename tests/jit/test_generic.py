@@ -61,14 +61,14 @@ def python(code, cwd=ROOT, **environment):
 
 
 def test_a_learners_quantizer_runs_compiled_and_uncompiled_alike(tmp_path):
-    """And leaves no loop in the cache."""
+    """And leaves no loop in the folder that graders share."""
     own = {"NUMBA_CACHE_DIR": str(tmp_path), "DQLAB_KERNELS": str(folder())}
     compiled = python(LEARNERS_CELL.format(option="") + USE, **own)
     uncompiled = python(LEARNERS_CELL.format(option=", compiled=False") + USE)
     assert compiled.stdout == uncompiled.stdout and "dq_gd 60 " in compiled.stdout
     if not os.environ.get("NUMBA_DISABLE_JIT"):
         assert (compiled.stderr.strip()[-1:], uncompiled.stderr.strip()[-1:]) == ("1", "0")
-    assert not [path for path in tmp_path.rglob("*method.loop*.kernel")]
+    assert not [path for path in tmp_path.glob("dqlab-kernels/*method.loop*.kernel")]
 
 
 def test_a_kernel_runs_again_exactly_while_its_sources_are_the_same(tmp_path):
@@ -146,7 +146,7 @@ def shifted(x):
 """
 
 
-@pytest.mark.parametrize(("option", "hits"), [("", 0), ("(cache=True)", 1)])
+@pytest.mark.parametrize(("option", "hits"), [("(cache=False)", 0), ("", 1)])
 def test_edits_of_own_functions_are_seen(tmp_path, option, hits):
     """In the function, in a helper of another file and in a constant of that file, whatever the files' times say."""
 
@@ -386,20 +386,9 @@ def test_neighbouring_keys_share_no_draws():
     assert len(seen) == 50 * 200
 
 
-def test_kernels_are_kept_only_for_classes_that_another_process_finds():
-    """A namedtuple that a function makes says nothing of where it was made; its kernel would come back for a class that is no more."""
-    from collections import namedtuple
-
-    from dqlab._jit.cache import _is_kept
-
-    assert not _is_kept(namedtuple("Coin", ["dim"])) and _is_kept(dq.quantizers.UniformScalar)
-
-
 def test_no_two_processes_name_machine_code_alike():
     """Kernels of several processes are loaded into one: equal names would make the linker take one function for another."""
-    code = (
-        "from dqlab import jit\nf = jit(lambda x: x + 1)\nf(1)\nprint(next(iter(f.overloads.values())).fndesc.env_name)"
-    )
+    code = "from dqlab import jit\nf = jit(lambda x: x + 1, cache=False)\nf(1)\nprint(next(iter(f.overloads.values())).fndesc.env_name)"
     names = {subprocess.run([sys.executable, "-c", code], capture_output=True, text=True).stdout for _ in range(2)}
     assert len(names) == 2 and "" not in names
 

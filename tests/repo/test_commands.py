@@ -49,6 +49,11 @@ NOT_RUN = {
         "conda env create -f environment.yml",
         "conda activate dqlab",
     ],
+    "runs every chapter; tests/command/test_precompile.py runs it on one notebook": ["dqlab precompile"],
+    "lines of a Dockerfile, which need Docker and a package index": [
+        "COPY . /tmp/dqlab",
+        'RUN pip install "/tmp/dqlab[book,cluster,grading]" && dqlab precompile',
+    ],
     "needs Windows": [
         "py -m venv .venv",
         r'.venv\Scripts\python -m pip install -e ".[grading]" jupyterlab myst-nb',

@@ -14,7 +14,7 @@ from . import leaks
 MASTERS = "book/coursework/masters"
 PRIVATE = (f"{MASTERS}/", "tests/coursework/")
 # Other folders may hold submissions and marks, so they are left out even if git tracks them.
-FOLDERS = (".ci", ".github", "benchmarks", "book", "dqlab", "tests")
+FOLDERS = (".binder", ".ci", ".github", "benchmarks", "book", "dqlab", "tests")
 ROOT_FILES = (
     "*.md", "LICENSE*", "CITATION.cff", "Makefile", "_config.yml", "_toc.yml", "environment.yml", "pyproject.toml",
     "requirements.lock", ".git*", ".*.yaml",
