@@ -29,7 +29,7 @@ $(LAB):   WITHIN := $(BOOK) $(GRADE)
 $(TEST):  WITHIN := $(BOOK) $(GRADE) $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help book test test-site test-course test-all check types kernels lint serve site pdf zip lab bench assignments grade leaderboard public-copy clean
+.PHONY: help book test test-site test-course test-all check coverage types kernels lint serve site pdf zip lab bench assignments grade leaderboard public-copy clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
@@ -72,6 +72,23 @@ check: $(TEST) ## quick check: style, types, and the tests nearest to what has c
 	$(BIN)/ruff format --check .
 	$(BIN)/mypy
 	@$(BIN)/python -m tests.support.affected $(SINCE)
+
+# Compiled code is invisible to coverage.py. These tests reach the kernels, and are fast enough without compilation.
+UNCOMPILED := $(addprefix tests/,quantizers/test_contract.py quantizers/test_hadamard.py quantizers/test_top_k.py bits \
+	algorithms/test_contract*.py algorithms/test_links.py compat/test_golden.py \
+	problems/test_oracles.py problems/test_perceptron.py problems/test_problems.py problems/test_softmax.py problems/test_splits.py)
+COVERAGE := $(BIN)/python -m coverage
+COVERED  := $(COVERAGE) run -m pytest -q -n $(WORKERS)
+
+coverage: $(TEST) ## line and branch coverage of dqlab by the tests of the library and the course, in _build/coverage
+	$(COVERAGE) erase
+	$(COVERED) -m "not exhaustive" --dist loadfile --suite=library tests
+	$(COVERED) -m "not exhaustive" --dist loadfile --suite=course tests
+	NUMBA_DISABLE_JIT=1 $(COVERED) -m "not exhaustive and not statistical" \
+		-k 'not far_below and not second_moments and not every_registered_scheme $(LONG_EXAMPLES)' $(UNCOMPILED)
+	$(COVERAGE) combine --quiet
+	$(COVERAGE) html --quiet
+	$(COVERAGE) report
 
 kernels: $(TEST) ## run the contract tests without compilation, and the message tests compiled with bounds checks
 	NUMBA_DISABLE_JIT=1 $(PYTEST) -k 'not far_below and not second_moments $(SKIP)' tests/quantizers/test_contract.py tests/algorithms/test_contract.py tests/algorithms/test_contract_oracles.py tests/bits/test_bits.py

@@ -22,6 +22,7 @@ NOT_RUN = {
         "make test-course",
         "make test-all",
     ],
+    "runs these tests, and would recurse": ["make coverage"],
     "`make test-site` runs it before its tests": ["make book"],
     "measures times, which mean nothing while other tests run": ["make bench"],
     "needs executed chapters and rewrites a source; tests/book/test_copies.py checks its result": [

@@ -1,0 +1,25 @@
+"""Experiment files that are valid TOML but ask for something contradictory: the error names the line."""
+
+import pytest
+
+from dqlab.comparison import experiment_files
+
+GENERATED = "kind = 'random_spectrum'\nkappa = 10\nn = 4"
+TOP_K = "quantizer = { kind = 'TopK', kept = 2 }"
+
+
+@pytest.mark.parametrize(
+    ("problem", "method", "line", "cause"),
+    [
+        ("data = 'diabetes'\nfile = 'mine.csv'", "[methods.gd]", 4, "got both"),
+        ("data = 'diabetes'\nnormalise = 'no'", "[methods.gd]", 4, "true or false, got 'no'"),
+        (GENERATED, "[methods.dq_gd]", 6, "needs a quantizer"),
+        (GENERATED, f"[methods.gd]\n{TOP_K}", 7, "takes none"),
+    ],
+    ids=["two sources", "text for a switch", "no quantizer", "unused quantizer"],
+)
+def test_the_line_and_the_cause_are_named(tmp_path, problem, method, line, cause):
+    path = tmp_path / "race.toml"
+    path.write_text(f"budget = 9000\n[problem]\n{problem}\n{method}\n")
+    with pytest.raises(experiment_files.FileError, match=rf"race\.toml, line {line}: .*{cause}"):
+        experiment_files.read(path)
