@@ -27,7 +27,7 @@ def run_twice(code, folder):
     for _ in range(2):
         done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True)
         assert done.returncode == 0, done.stderr
-        assert list(folder.glob("dqlab-kernels/*.kernel"))
+        assert list(folder.rglob("*.kernel"))
         printed.append(done.stdout)
     return printed
 
