@@ -10,7 +10,8 @@ import operator
 from collections.abc import Hashable
 from typing import Any
 
-from .cache_values import Description
+from .. import _checks
+from .cache_values import Description, is_library
 
 # None once it has changed. The keys must stay alive: equal functions share one loaded kernel, which numba would
 # unregister as soon as either was collected.
@@ -38,7 +39,14 @@ def is_dispatcher_unchanged(dispatcher: Any, description: Description) -> bool:
         return False  # numba's own cache ignores edits in other files
     if any(result.fndesc.uid < LOWEST_NUMBER for result in dispatcher.overloads.values()):
         return False
-    return is_unchanged(dispatcher, description)
+    was_known = _first_seen.get(dispatcher) is not None
+    unchanged = is_unchanged(dispatcher, description)
+    if was_known and not unchanged and not is_library(dispatcher):
+        _checks.warn(
+            f"{dispatcher.py_func.__qualname__}: a global value or a helper that it uses has changed since its first "
+            "use, and compiled code may keep the old one. Define the function again, or pass the value as an argument"
+        )
+    return unchanged
 
 
 def is_numba_extended() -> bool:

@@ -349,3 +349,20 @@ def test_a_deleted_module_a_damaged_file_and_an_unwritable_cache_cost_only_time(
     (tmp_path / "cache").rename(tmp_path / "removed")
     (tmp_path / "cache").touch()  # permissions would not stop root
     assert run_script(tmp_path, MOVED.format("new")) == expected
+
+
+def test_a_global_that_changes_under_a_compiled_helper_is_reported_once(tmp_path):
+    source = """
+import warnings
+FACTOR = 1.0
+helper = dq.jit(lambda x: x * FACTOR)
+callers = [dq.jit(lambda x: helper(x)), dq.jit(lambda x: helper(x) + 1), dq.jit(lambda x: helper(x) + 2)]
+for index, caller in enumerate(callers):
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("always")
+        caller(1.0)
+    results[index] = {"value": sum("may keep the old" in str(one.message) for one in caught), "compiled": False}
+    FACTOR = 5.0
+"""
+    values, _ = run_script(tmp_path, source)
+    assert list(values.values()) == [0, 1, 0]
