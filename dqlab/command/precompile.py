@@ -16,6 +16,8 @@ from .chapters import find_root
 
 EXAMPLES = "\b\nExamples:\n  dqlab precompile\n  dqlab precompile lecture.ipynb exercise.py"
 ERROR_LINES = 5  # shown from the output of a file that fails
+# IPython alone would report success for a notebook that it cannot read. -P keeps the notebook's neighbours off the path.
+RUN_NOTEBOOK = ["-P", "-c", "from nbclient.cli import main; main()", "--kernel_name=python3"]
 
 
 @click.command(epilog=EXAMPLES)
@@ -94,7 +96,7 @@ def build_environment(folder: Path, cache: Path) -> dict[str, str]:
 
 def run_file(path: Path, environment: dict[str, str]) -> bool:
     """Run a notebook or a script in its folder, report the outcome, and return whether it succeeded."""
-    runner = ["-m", "IPython", "--colors=nocolor", "--no-term-title"] if path.suffix == ".ipynb" else []
+    runner = RUN_NOTEBOOK if path.suffix == ".ipynb" else []
     done = subprocess.run(
         [sys.executable, *runner, str(path)],
         cwd=path.parent,

@@ -43,11 +43,13 @@ def run_python(arguments, folder, **variables):
 
 @pytest.fixture(scope="module")
 def build(tmp_path_factory):
-    """The folder of portable kernels, and the command's outcome, for two notebooks of which one fails."""
+    """The folder of portable kernels, and the command's outcome, for three notebooks of which two fail."""
     folder = tmp_path_factory.mktemp("build")
     nbformat.write(nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(LECTURE)]), folder / "lecture.ipynb")
     nbformat.write(nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell("1 / 0")]), folder / "broken.ipynb")
-    command = ["-c", "from dqlab.command import main; main()", "precompile", "broken.ipynb", "lecture.ipynb"]
+    (folder / "damaged.ipynb").write_text("{")
+    notebooks = ["broken.ipynb", "damaged.ipynb", "lecture.ipynb"]
+    command = ["-c", "from dqlab.command import main; main()", "precompile", *notebooks]
     return folder / "kernels", run_python(command, folder, DQLAB_PORTABLE_KERNELS=str(folder / "kernels"))
 
 
@@ -55,6 +57,7 @@ def test_a_file_that_fails_is_reported_and_only_the_librarys_kernels_are_stored(
     kernels, done = build
     assert done.returncode == 1 and "lecture.ipynb: done" in done.stdout
     assert "broken.ipynb: failed" in done.stderr and "ZeroDivisionError" in done.stderr
+    assert "damaged.ipynb: failed" in done.stderr
     assert {path.name.partition(".")[0] for path in kernels.rglob("*.kernel")} == {"dqlab"}
 
 
