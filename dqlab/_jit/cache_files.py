@@ -14,12 +14,11 @@ from pathlib import Path
 
 from numba import config
 
-from . import portable
+from . import USER_FOLDER, portable
 
 LIMIT = 10**9
 """How many bytes a folder may hold."""
 USER_PREFIX = "user-"  # of the name of a kernel with users' code
-USER_FOLDER = "dqlab-user-kernels"
 
 _CHECK_EVERY = 200  # kernels that one process writes between two checks of the folder's size
 _written = itertools.count()  # from 0: many processes write only a few kernels, and each looks at the size once

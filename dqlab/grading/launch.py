@@ -10,7 +10,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from .._jit.cache_files import USER_FOLDER
+from .._jit import USER_FOLDER
 from . import sandbox, watch
 
 

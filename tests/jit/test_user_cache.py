@@ -10,8 +10,8 @@ import sys
 
 import pytest
 
-from dqlab._jit import features
-from dqlab._jit.cache_files import USER_FOLDER, folder
+from dqlab._jit import USER_FOLDER, features
+from dqlab._jit.cache_files import folder
 from tests.conftest import ROOT
 
 pytestmark = pytest.mark.skipif(not features.has("cache"), reason="nothing is cached")
