@@ -52,8 +52,8 @@ NOT_RUN = {
     ],
     "runs every chapter; tests/command/test_precompile.py runs it on one notebook": ["dqlab precompile"],
     "lines of a Dockerfile, which need Docker and a package index": [
-        "COPY . /tmp/dqlab",
-        'RUN pip install "/tmp/dqlab[book,cluster,grading]" && dqlab precompile',
+        "COPY . dqlab-source",
+        'RUN pip install "./dqlab-source[book,cluster,grading]" && dqlab precompile',
     ],
     "needs Windows": [
         "py -m venv .venv",
