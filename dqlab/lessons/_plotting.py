@@ -1,0 +1,137 @@
+"""`plot`: check its arguments, describe the curves in words, and display the figure."""
+
+from __future__ import annotations
+
+import html
+import sys
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from ._axes import Axis, Values, fit_axis, format_number, transform
+from ._drawing import Curve, draw_svg
+
+
+@dataclass(frozen=True, repr=False)
+class Plot:
+    """A drawn plot. In a notebook it has the markup of `dqlab.figures.Picture`."""
+
+    svg: str
+    alt: str
+    caption: str
+
+    def _repr_mimebundle_(self, include: object = None, exclude: object = None) -> dict[str, str]:
+        caption = ""
+        if self.caption:
+            caption = f'<figcaption style="color:inherit;font-weight:400">{html.escape(self.caption)}</figcaption>'
+        opening = '<figure class="dq-picture tex2jax_process mathjax_process" style="margin:1em 0">'
+        return {"text/html": f"{opening}{self.svg}{caption}</figure>", "text/plain": self.alt}
+
+    def __repr__(self) -> str:
+        return self.alt
+
+
+def plot(
+    curves: Mapping[str, ArrayLike | tuple[ArrayLike, ArrayLike]] | ArrayLike,
+    x: ArrayLike | None = None,
+    *,
+    xlabel: str = "",
+    ylabel: str = "",
+    logx: bool = False,
+    logy: bool = False,
+    ylim: tuple[float, float] | None = None,
+    caption: str = "",
+) -> None:
+    """Show a line plot in a notebook or in a page of the book. In a terminal, print its description.
+
+    Values that are not finite, or not positive on a logarithmic axis, are gaps.
+
+    Parameters
+    ----------
+    curves : dict or array_like
+        For each label, the y values or a tuple ``(x, y)``. A single sequence of y values needs no dict.
+    x : array_like, optional
+        The x values of the curves that have none of their own; by default 0, 1, 2, ...
+    xlabel, ylabel : str
+        Plain text: formulas are not typeset.
+    logx, logy : bool
+        Whether the axis is logarithmic.
+    ylim : tuple of float, optional
+        The lower and the upper end of the vertical axis.
+    caption : str
+        Printed under the plot.
+
+    Raises
+    ------
+    ValueError
+        If a curve is not a sequence of numbers, if x and y differ in length, or if `ylim` is no interval on the axis.
+
+    Examples
+    --------
+    >>> plot({"GD": [1, 0.1, 0.01]}, xlabel="step", ylabel="error", logy=True)
+    Line plot of error against step. GD goes from 1 to 0.01.
+    """
+    labelled = curves if isinstance(curves, Mapping) else {"": curves}
+    if not labelled:
+        raise ValueError("curves is empty: pass a dict from labels to y values, or one sequence of y values")
+    lines = [_read_curve(str(label), values, x) for label, values in labelled.items()]
+    horizontal = fit_axis(np.concatenate([line.x for line in lines]), logx, margin=0.0)
+    if ylim is None:
+        vertical = fit_axis(np.concatenate([line.y for line in lines]), logy)
+    else:
+        vertical = _read_limits(ylim, logy)
+    alt = f"Line plot of {ylabel or 'y'} against {xlabel or 'x'}. "
+    alt += " ".join(_describe_curve(line, logx, logy) for line in lines)
+    svg = draw_svg(lines, horizontal, vertical, str(xlabel), str(ylabel), alt)
+    _display(Plot(svg, alt, str(caption or "")))
+
+
+def _read_curve(label: str, values: object, x: object) -> Curve:
+    name = f"the curve {label!r}" if label else "the curve"
+    if isinstance(values, tuple) and len(values) == 2 and np.ndim(values[0]) > 0:
+        x, values = values
+    y = _read_values(values, name)
+    if x is None:
+        return Curve(label, np.arange(len(y), dtype=float), y)
+    positions = _read_values(x, f"x of {name}")
+    if len(positions) != len(y):
+        raise ValueError(f"{name} has {len(y)} y values but {len(positions)} x values")
+    return Curve(label, positions, y)
+
+
+def _read_values(values: object, name: str) -> Values:
+    try:
+        array = np.asarray(values, dtype=float)
+    except (TypeError, ValueError) as error:
+        raise ValueError(f"{name} must be a sequence of numbers: {error}") from None
+    if array.ndim != 1:
+        found = f"an array of shape {array.shape}" if array.ndim else repr(values)
+        raise ValueError(f"{name} must be a one-dimensional sequence of numbers, not {found}")
+    return array
+
+
+def _read_limits(ylim: object, logarithmic: bool) -> Axis:
+    limits = _read_values(ylim, "ylim")
+    ends = transform(limits, logarithmic)
+    if len(ends) != 2 or not ends[0] < ends[1]:
+        raise ValueError(f"ylim must be (low, high) with low < high, finite, and positive if logy is set, not {ylim!r}")
+    return fit_axis(limits, logarithmic, margin=0.0)
+
+
+def _describe_curve(curve: Curve, logx: bool, logy: bool) -> str:
+    name = curve.label or "The curve"
+    shown = curve.y[~np.isnan(transform(curve.x, logx) + transform(curve.y, logy))]
+    if not shown.size:
+        return f"{name} has no point that these axes can show."
+    return f"{name} goes from {format_number(shown[0])} to {format_number(shown[-1])}."
+
+
+def _display(figure: Plot) -> None:
+    """Hand the figure to IPython if it is running, else to Python's display hook, which the book's pages replace."""
+    ipython = sys.modules.get("IPython")
+    if ipython is not None and ipython.get_ipython() is not None:
+        ipython.display.display(figure)
+    else:
+        sys.displayhook(figure)
