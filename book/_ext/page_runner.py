@@ -1,0 +1,142 @@
+"""Run a page's cells as a notebook would. This file runs in the reader's browser, beside a copy of `dqlab.lessons`.
+
+It reports what happens through ``emit(kind, text)``, with these kinds:
+
+- ``stdout`` and ``stderr``: printed text;
+- ``plot``: the SVG of a plot, followed by a ``caption`` if it has one;
+- ``truncated``: the output has reached its limit, and the rest is dropped;
+- ``failed``: the index of the cell that raised an exception, followed by the traceback as ``error``.
+"""
+
+from __future__ import annotations
+
+import ast
+import contextlib
+import io
+import json
+import linecache
+import sys
+import traceback
+import warnings
+from collections.abc import Callable, Iterator
+
+import lessons
+import numpy as np
+from lessons._plotting import Plot
+
+Emit = Callable[[str, str], object]
+
+# Without limits, an endless loop that prints or plots would freeze the page before the reader could stop it.
+MAX_CHARACTERS = 20_000
+MAX_PLOTS = 20
+MAX_TRACEBACK_FRAMES = 20
+AVAILABLE = "This page has only NumPy and the standard library. plot, expect and check need no import."
+
+
+class Output:
+    """Passes on the output of one cell, up to the limits."""
+
+    def __init__(self, emit: Emit) -> None:
+        self.emit = emit
+        self.characters = 0
+        self.plots = 0
+        self.is_truncated = False
+
+    def write(self, kind: str, text: str) -> None:
+        if self.is_truncated or not text:
+            return
+        self.emit(kind, text[: MAX_CHARACTERS - self.characters])
+        self.characters += len(text)
+        if self.characters > MAX_CHARACTERS:
+            self.truncate()
+
+    def display(self, value: object) -> None:
+        """Show a plot, or the value of a cell's last expression."""
+        if isinstance(value, Plot):
+            self.show_plot(value)
+        elif value is not None:
+            self.write("stdout", f"{value!r}\n")
+
+    def show_plot(self, plot: Plot) -> None:
+        if self.plots == MAX_PLOTS:
+            self.truncate()
+        if self.is_truncated:
+            return
+        self.plots += 1
+        self.emit("plot", plot.svg)
+        if plot.caption:
+            self.emit("caption", plot.caption)
+
+    def truncate(self) -> None:
+        if not self.is_truncated:
+            self.emit("truncated", "")
+        self.is_truncated = True
+
+
+class Stream(io.TextIOBase):
+    """Stands in for `sys.stdout` or `sys.stderr`."""
+
+    def __init__(self, kind: str, output: Output) -> None:
+        self.kind = kind
+        self.output = output
+
+    def write(self, text: str) -> int:
+        self.output.write(self.kind, text)
+        return len(text)
+
+
+def run_cells(sources: str, emit: Emit) -> None:
+    """Run a JSON list of cells in a fresh namespace, until one fails. Only the last one shows its output."""
+    cells: list[str] = json.loads(sources)
+    filenames = [f"<earlier cell {number}>" for number in range(1, len(cells))] + ["<this cell>"]
+    namespace: dict[str, object] = {"__name__": "__main__"}
+    namespace |= {name: getattr(lessons, name) for name in lessons.__all__}
+    with np.printoptions(), np.errstate(), warnings.catch_warnings():  # a run's settings end with it
+        for index, (source, filename) in enumerate(zip(cells, filenames, strict=True)):
+            is_last = index == len(cells) - 1
+            try:
+                with redirect_output(Output(emit if is_last else lambda kind, text: None)):
+                    execute(source, filename, namespace)
+            except BaseException as error:  # SystemExit, too, must not end the interpreter
+                emit("failed", str(index))
+                emit("error", format_error(error, filenames)[-MAX_CHARACTERS:])
+                return
+
+
+@contextlib.contextmanager
+def redirect_output(output: Output) -> Iterator[None]:
+    before = (sys.stdin, sys.stdout, sys.stderr, sys.displayhook)
+    sys.stdin = io.StringIO()  # input() fails at once
+    sys.stdout = Stream("stdout", output)
+    sys.stderr = Stream("stderr", output)
+    sys.displayhook = output.display
+    try:
+        yield
+    finally:
+        sys.stdin, sys.stdout, sys.stderr, sys.displayhook = before
+
+
+def execute(source: str, filename: str, namespace: dict[str, object]) -> None:
+    """Run one cell, and display its last statement if that is an expression."""
+    linecache.cache[filename] = (len(source), None, source.splitlines(keepends=True), filename)  # for tracebacks
+    module = ast.parse(source, filename)
+    last = module.body[-1] if module.body else None
+    if not isinstance(last, ast.Expr) or source.rstrip().endswith(";"):
+        exec(compile(module, filename, "exec", dont_inherit=True), namespace)
+        return
+    module.body.pop()
+    exec(compile(module, filename, "exec", dont_inherit=True), namespace)
+    sys.displayhook(eval(compile(ast.Expression(last.value), filename, "eval", dont_inherit=True), namespace))
+
+
+def format_error(error: BaseException, filenames: list[str]) -> str:
+    """A traceback of the lines in the cells, without those of this file or of NumPy."""
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename in filenames]
+    lines = traceback.format_list(frames[-MAX_TRACEBACK_FRAMES:])
+    if lines:
+        lines.insert(0, "Traceback (most recent call last):\n")
+    if isinstance(error, ModuleNotFoundError):  # Pyodide's own message recommends packages that the site lacks
+        lines.append(f"ModuleNotFoundError: No module named {error.name!r}. {AVAILABLE}\n")
+    else:
+        lines += traceback.format_exception_only(error)
+    return "".join(lines)

@@ -1,0 +1,127 @@
+"""Get Pyodide and NumPy for the browser, and put them into the site.
+
+npm and pip download the pinned archives by package name, so the user's own registry settings apply. An archive is used
+only if its SHA-256 is the pinned one. Without them the book is built all the same, and its cells have no buttons.
+"""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import shutil
+import subprocess
+import sys
+import tarfile
+import tempfile
+import zipfile
+from pathlib import Path
+from typing import NamedTuple
+
+import platformdirs
+
+ROOT = Path(__file__).resolve().parents[2]
+DOWNLOAD_SECONDS = 300
+FIRST_DAY = (1980, 1, 1, 0, 0, 0)  # equal sources give equal archives
+
+
+class Archive(NamedTuple):
+    """A pinned file, and the command that downloads it into the current folder."""
+
+    filename: str
+    sha256: str
+    tool: str
+    arguments: str
+
+
+# book/appendix/design.md says how to update these.
+PYODIDE = Archive(
+    "pyodide-314.0.8.tgz",
+    "9a52704e0ae5b07aaacb8e4fed9f1658e8024694a078695ea45ac79dee4cefcb",
+    "npm",
+    "pack pyodide@314.0.8 --ignore-scripts --fetch-retries=0 --no-update-notifier",
+)
+NUMPY = Archive(
+    "numpy-2.6.0rc1-cp314-cp314-pyemscripten_2026_0_wasm32.whl",
+    "e716de8a724cf127b8a0accf200d13cc1f985021dfa99894085ea60c16755da8",
+    "pip",
+    "download numpy==2.6.0rc1 --python-version=3.14 --platform=pyemscripten_2026_0_wasm32 "
+    "--no-deps --only-binary=:all: --retries=1 --disable-pip-version-check",
+)
+PYODIDE_MEMBERS = ["pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"]
+# Named by the pins, so that no browser combines cached files of two versions.
+FOLDER = f"_static/python/{PYODIDE.sha256[:6]}{NUMPY.sha256[:6]}"
+
+
+class DownloadError(Exception):
+    """An archive could not be had. The message says why, in a few words."""
+
+
+@functools.cache  # build.py and the Sphinx extension both ask, and one attempt is enough
+def obtain_archives() -> Path | None:
+    """Return the cache folder with both archives, or say in one line why they are missing and return None."""
+    cache = platformdirs.user_cache_path("dqlab", appauthor=False) / "pyodide"
+    try:
+        for archive in (PYODIDE, NUMPY):
+            if not is_intact(cache / archive.filename, archive):
+                download(archive, cache)
+    except (DownloadError, OSError) as error:
+        print(f"The pages will have no Run buttons: {error}. The next build tries again.", flush=True)
+        return None
+    return cache
+
+
+def is_intact(path: Path, archive: Archive) -> bool:
+    return path.is_file() and hashlib.sha256(path.read_bytes()).hexdigest() == archive.sha256
+
+
+def download(archive: Archive, cache: Path) -> None:
+    """Put an archive into the cache, whole and verified or not at all."""
+    command = [*find_tool(archive.tool), *archive.arguments.split()]
+    cache.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=cache) as folder:
+        try:
+            subprocess.run(
+                command, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, timeout=DOWNLOAD_SECONDS, check=True
+            )
+        except subprocess.SubprocessError as error:
+            raise DownloadError(f"{archive.tool} could not download {archive.filename} (no network?)") from error
+        file = Path(folder) / archive.filename
+        if not is_intact(file, archive):
+            raise DownloadError(f"{archive.tool} did not deliver {archive.filename} with the pinned SHA-256")
+        file.replace(cache / archive.filename)
+
+
+def find_tool(tool: str) -> list[str]:
+    if tool == "pip":
+        return [sys.executable, "-m", "pip"]
+    path = shutil.which(tool)
+    if path is None:
+        raise DownloadError(f"{tool} is not installed")
+    return [path]
+
+
+def install(cache: Path, site: Path) -> None:
+    """Write all that the pages load at the first click into the site, and remove other versions."""
+    target = site / FOLDER
+    if not target.is_dir():
+        shutil.rmtree(target.parent, ignore_errors=True)
+        part = target.with_suffix(".part")  # whole or not at all: a draft may be stopped at any time
+        part.mkdir(parents=True)
+        with tarfile.open(cache / PYODIDE.filename) as package:
+            for name in PYODIDE_MEMBERS:
+                member = package.extractfile(f"package/{name}")
+                assert member is not None, f"{name} is a regular file"
+                (part / name).write_bytes(member.read())
+        shutil.copyfile(cache / NUMPY.filename, part / "numpy.whl")
+        part.rename(target)
+    shutil.copytree(Path(__file__).with_name("pyodide_licences"), target / "licences", dirs_exist_ok=True)
+    pack_helpers(target / "helpers.zip")
+
+
+def pack_helpers(target: Path) -> None:
+    """Write an archive with the module `page_runner`, and with `dqlab.lessons` as the package `lessons`."""
+    files = {f"lessons/{path.name}": path for path in sorted((ROOT / "dqlab" / "lessons").glob("*.py"))}
+    files["page_runner.py"] = Path(__file__).with_name("page_runner.py")
+    with zipfile.ZipFile(target, "w") as archive:
+        for name, path in files.items():
+            archive.writestr(zipfile.ZipInfo(name, FIRST_DAY), path.read_bytes(), zipfile.ZIP_DEFLATED)
