@@ -21,6 +21,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT), str(ROOT / "book" / "_ext")]
 
+import pyodide_files  # noqa: E402
 import rescue  # noqa: E402
 
 OUT = ROOT / "_build"
@@ -48,6 +49,7 @@ def digest() -> str:
     total = hashlib.blake2b(digest_size=16)
     total.update(f"{sys.version_info[:2]} {os.environ.get('DQLAB_DATA') is not None}".encode())
     total.update(os.environ.get("DQLAB_PAGES_BRANCH", "").encode())  # the launch buttons depend on it
+    total.update(b"run" if pyodide_files.obtain_archives() else b"")  # a book without Run buttons is not final
     for file in sources():
         total.update(str(file.relative_to(ROOT)).encode() + b"\0" + file.read_bytes() + b"\0")
     return total.hexdigest()

@@ -27,6 +27,7 @@ import nbformat
 import pairs
 import plain_code
 import previews
+import runnable
 import running
 import slides
 import symbols
@@ -157,4 +158,5 @@ def setup(app):
     launch.setup(app)
     colophon.setup(app)
     symbols.setup(app)
+    runnable.setup(app)
     return {"version": "1", "env_version": own_version(), "parallel_read_safe": True, "parallel_write_safe": True}
