@@ -67,8 +67,8 @@ def make(notebook: NotebookNode, page: Page) -> NotebookNode:
             asked = False
             continue
         cell.outputs, question = edition_outputs.still(executed.get(cell.id, []))
-        if asked and cell.outputs:
-            cell.outputs, asked = [edition_outputs.WAITS], False
+        if asked and cell.outputs and not question:
+            cell.outputs = [edition_outputs.WAITS]
         asked = asked or question
     return edition
 

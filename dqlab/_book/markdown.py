@@ -12,6 +12,7 @@ FENCED = re.compile(r"^(```.*?^```[ \t]*$)", re.DOTALL | re.MULTILINE)
 DIRECTIVE = re.compile(r"(:{3,})\{([\w:-]+)\} *+(.*)")
 OPTION = re.compile(r":([\w-]+): *+(.*)")
 TARGET = re.compile(r"\(([\w-]+)\)=")
+SLIDE_MARK = re.compile(r"^[ >]*\{\.(?:no-)?slide\} *(?:\n|\Z)", re.MULTILINE)  # only the decks read it
 ROLE = re.compile(r"\{([\w:]+)\}`([^`]+)`")
 LINK = re.compile(r"\[((?:[^\[\]]|\[[^\[\]]*\])*)\]\((?!\w+:|#)([^()\s]+)\)")  # within the book
 FOLDED = {"jupyter": {"source_hidden": True}}
@@ -120,7 +121,9 @@ class Converter(ABC):
         """Convert links, roles and, unless `maths` is false, formulas. Fenced code is left as it is."""
         parts = FENCED.split(source)
         for at in range(0, len(parts), 2):
-            text = ROLE.sub(self.convert_role, LINK.sub(lambda link: self.format_link(link[1], link[2]), parts[at]))
+            text = SLIDE_MARK.sub("", parts[at])
+            text = LINK.sub(lambda link: self.format_link(link[1], link[2]), text)
+            text = ROLE.sub(self.convert_role, text)
             parts[at] = MATHS.sub(self.convert_maths, text) if maths else text
         return "".join(parts)
 

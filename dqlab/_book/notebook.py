@@ -20,11 +20,13 @@ except ImportError:
     print('dqlab is not installed here. In the folder of the project, run: pip install ".[book]"')"""
 
 ASK = '''\
-# Predict, then run. In JupyterLab the next result waits until an answer is chosen.
+# Predict, then run. In JupyterLab the next results wait until an answer is chosen.
 from IPython.display import HTML, display
-unanswered = ".jp-CodeCell:has(.dq-predict):not(:has(.dq-predict input:checked)) + .jp-CodeCell"
-display(HTML(f"""<style>{unanswered} .jp-OutputArea-child {{display: none}}
-{unanswered} .jp-OutputArea::before {{content: "The result appears when you have chosen an answer above."}}</style>"""))
+unanswered = ".jp-CodeCell:has(.dq-predict):not(:has(.dq-predict input:checked))"
+result = " + .jp-CodeCell:not(:has(.dq-predict))"
+results = ", ".join(unanswered + result * distance for distance in range(1, 7))
+display(HTML(f"""<style>:is({results}) .jp-OutputArea-child {{display: none}}
+{unanswered}{result} .jp-OutputArea::before {{content: "The result appears when you have chosen an answer above."}}</style>"""))
 '''
 
 
