@@ -55,8 +55,9 @@ sphinx:
   recursive_update: true
   config:
     html_static_path: [book/_static, dqlab/explore/explore.css]
-    html_css_files: [dqlab.css, explore.css, previews.css]
+    html_css_files: [identity.css, dqlab.css, cells.css, explore.css, previews.css]
     html_js_files: [dqlab.js, previews.js, search.js]
+    templates_path: [book/_templates]
     html_context: {default_mode: auto}  # unnamed, a first visit logs an error
     html_theme_options:
       navbar_persistent: []
@@ -77,6 +78,8 @@ sphinx:
       - [html, text/html, 5]
     proof_minimal_theme: true
     mathjax3_config:
+      # The ratio of the x-heights. MathJax would measure it, perhaps before the text's font has arrived.
+      chtml: {matchFontHeight: false, scale: 1.08}
       options:
         menuOptions:
           settings:

@@ -26,6 +26,7 @@ import ledger
 import nbformat
 import pairs
 import plain_code
+import presentation
 import previews
 import runnable
 import running
@@ -126,7 +127,7 @@ def copy_mathjax(app):
 
 def own_version():
     """Another number when the code of this folder is another: Sphinx then reads every page again."""
-    return zlib.crc32(b"".join(path.read_bytes() for path in sorted(Path(__file__).parent.glob("*.py"))))
+    return zlib.crc32(b"".join(path.read_bytes() for path in sorted(Path(__file__).parent.rglob("*.py"))))
 
 
 def setup(app):
@@ -147,6 +148,7 @@ def setup(app):
     chapter_map.setup(app)
     challenge.setup(app)
     edition.setup(app)
+    presentation.setup(app)
     previews.setup(app)
     findable.setup(app)
     icons.setup(app)

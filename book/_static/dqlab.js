@@ -143,6 +143,7 @@
   });
   window.addEventListener("resize", fitSoon);
   document.addEventListener("toggle", event => event.target.open && fitSoon(), true); // what was folded has a width only now
+  document.addEventListener("change", event => event.target.closest(".dq-predict") && fitSoon()); // and so has a veiled result
 })();
 
 // Keep the current chapter visible in the sidebar. The theme restores the previous page's scroll position instead.

@@ -66,7 +66,7 @@ document.addEventListener("DOMContentLoaded", () => {
   // What the search shows of a page: its text, without formulas in TeX and the words of buttons.
   Search.htmlToText = (text, anchor) => {
     const page = new DOMParser().parseFromString(text, "text/html");
-    page.querySelectorAll(".headerlink, script, style, svg, button, .header-article, .toggle-details__summary").forEach(part => part.remove());
+    page.querySelectorAll(".headerlink, script, style, svg, button, .header-article, .toggle-details__summary, .above-input > summary, .dq-ask").forEach(part => part.remove());
     page.querySelectorAll(".math").forEach(formula => formula.replaceWith("…"));
     const part = (anchor && page.getElementById(anchor.slice(1))) || page.querySelector("article");
     if (part?.matches(".glossary dt")) return `${part.textContent}: ${part.nextElementSibling.textContent}`;
