@@ -35,6 +35,9 @@ class Axis:
 
     def choose_ticks(self) -> list[tuple[float, str]]:
         """Round values on the axis, each with its label."""
+        return [tick for tick in self._propose_ticks() if not np.isnan(self.locate(np.array(tick[0])))]
+
+    def _propose_ticks(self) -> list[tuple[float, str]]:
         if not self.logarithmic:
             return _choose_linear_ticks(self.low, self.high, self.integer)
         if self.high - self.low < 1:

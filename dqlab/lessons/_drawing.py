@@ -5,6 +5,7 @@ from __future__ import annotations
 import html
 import itertools
 import math
+import textwrap
 from typing import NamedTuple
 
 import numpy as np
@@ -16,7 +17,10 @@ DASHES = ("none", "7 4", "2 3", "9 3 2 3", "13 4", "7 3 2 3 2 3", "4 6")  # 7 ag
 FONTS = "system-ui,-apple-system,'Segoe UI',Roboto,'Helvetica Neue',Arial,sans-serif"
 WIDTH = 400
 FONT_SIZE = 13.2
-CHARACTER_WIDTH = 7.6  # an upper estimate of the mean, since the font is the reader's
+CHARACTER_WIDTH = 7.6  # upper estimates of the means, since the font is the reader's
+CAPITAL_WIDTH = 9.2  # of capitals and digits
+MAX_LINE_CHARACTERS = 44  # longer labels wrap
+MAX_VERTICAL_CHARACTERS = 34
 LINE_HEIGHT = 19
 FRAME_HEIGHT = 200
 GAP = 6
@@ -57,16 +61,16 @@ class Frame(NamedTuple):
 def draw_svg(curves: list[Curve], horizontal: Axis, vertical: Axis, xlabel: str, ylabel: str, alt: str) -> str:
     """The whole plot. Text and axes take the colour of the page's text."""
     legend, legend_height = _draw_legend(curves)
-    label_width = CHARACTER_WIDTH * max((len(label) for _, label in vertical.choose_ticks()), default=0)
-    left = label_width + 2 * GAP + (LINE_HEIGHT if ylabel else 0)
+    xlabel_lines = textwrap.wrap(xlabel, MAX_LINE_CHARACTERS)
+    ylabel_lines = textwrap.wrap(ylabel, MAX_VERTICAL_CHARACTERS)
+    tick_width = max((_estimate_width(label) for _, label in vertical.choose_ticks()), default=0)
+    left = LINE_HEIGHT * len(ylabel_lines) + tick_width + 2 * GAP
     frame = Frame(left, WIDTH - 3 * GAP, legend_height + 2 * GAP, horizontal, vertical)
-    height = frame.bottom + LINE_HEIGHT + GAP + (LINE_HEIGHT if xlabel else 0)
+    height = frame.bottom + LINE_HEIGHT * (1 + len(xlabel_lines)) + GAP
     parts = [*legend, *_draw_axes(frame)]
-    if xlabel:
-        parts.append(_draw_text(xlabel, (frame.left + frame.right) / 2, height - GAP, "middle"))
-    if ylabel:
-        text = _draw_text(ylabel, -(frame.top + frame.bottom) / 2, FONT_SIZE, "middle")
-        parts.append(f'<g transform="rotate(-90)">{text}</g>')
+    parts += _draw_lines_of_text(xlabel_lines, (frame.left + frame.right) / 2, frame.bottom + 2 * LINE_HEIGHT, "middle")
+    rotated = _draw_lines_of_text(ylabel_lines, -(frame.top + frame.bottom) / 2, FONT_SIZE, "middle")
+    parts.append(f'<g transform="rotate(-90)">{"".join(rotated)}</g>')
     for number, curve in enumerate(curves):
         parts.extend(_draw_curve(curve, number, frame))
     style = f"display:block;width:100%;min-width:{MIN_PIXELS}px;max-width:{MAX_PIXELS}px;height:auto;margin:0 auto"
@@ -81,6 +85,14 @@ def _draw_text(text: str, x: float, y: float, anchor: str) -> str:
     return f'<text x="{x:.1f}" y="{y:.1f}" text-anchor="{anchor}">{html.escape(text)}</text>'
 
 
+def _draw_lines_of_text(lines: list[str], x: float, y: float, anchor: str) -> list[str]:
+    return [_draw_text(line, x, y + row * LINE_HEIGHT, anchor) for row, line in enumerate(lines)]
+
+
+def _estimate_width(text: str) -> float:
+    return sum(CAPITAL_WIDTH if letter.isupper() or letter.isdigit() else CHARACTER_WIDTH for letter in text)
+
+
 def _draw_line(path: str, number: int) -> str:
     colour = COLOURS[number % len(COLOURS)]
     dash = DASHES[number % len(DASHES)]
@@ -93,15 +105,17 @@ def _draw_legend(curves: list[Curve]) -> tuple[list[str], float]:
     x = math.inf
     y = 0.0
     for number, curve in enumerate(curves):
-        if not curve.label:
+        lines = textwrap.wrap(curve.label, MAX_LINE_CHARACTERS)
+        if not lines:
             continue
-        width = SAMPLE_LENGTH + GAP + CHARACTER_WIDTH * len(curve.label)
+        width = SAMPLE_LENGTH + GAP + _estimate_width(curve.label)
         if x + width > WIDTH:
             x = GAP
             y += LINE_HEIGHT
         parts.append(_draw_line(f"M{x:.1f} {y - 9:.1f}h{SAMPLE_LENGTH}", number))
-        parts.append(_draw_text(curve.label, x + SAMPLE_LENGTH + GAP, y - 5, "start"))
+        parts += _draw_lines_of_text(lines, x + SAMPLE_LENGTH + GAP, y - 5, "start")
         x += width + 2 * GAP
+        y += LINE_HEIGHT * (len(lines) - 1)
     return parts, y
 
 
@@ -112,7 +126,7 @@ def _draw_axes(frame: Frame) -> list[str]:
     for value, label in frame.horizontal.choose_ticks():
         x = float(frame.place_x(np.array(value)))
         grid.append(f"M{x:.1f} {frame.top:g}v{FRAME_HEIGHT}")
-        half_width = CHARACTER_WIDTH * len(label) / 2
+        half_width = _estimate_width(label) / 2
         if x - half_width >= occupied + GAP:
             labels.append(_draw_text(label.replace("-", "−"), x, frame.bottom + LINE_HEIGHT, "middle"))
             occupied = x + half_width
