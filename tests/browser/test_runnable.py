@@ -1,0 +1,309 @@
+"""A reader edits and runs the cells of a chapter, in Pyodide, with no other host."""
+
+import os
+import re
+
+import pyodide_files
+import pytest
+from bs4 import BeautifulSoup
+
+from tests.support.book import ROOT
+from tests.support.lessons import LESSONS, join_text, list_examples, list_exercises, read_cells, run_bare
+
+from . import book
+
+pytestmark = pytest.mark.browser
+
+NOTEBOOK = ROOT / "book/differential/differential-quantization.ipynb"
+CHAPTER = "book/differential/differential-quantization.html"
+HOSTILE = '<img src=x onerror="window.hacked=1"></text></svg><script>window.hacked=1</script> $x$'
+RUN_ALL = """async runs => {
+    const results = [];
+    for (const cells of runs) {
+        const events = [];
+        await new Promise(resolve => dqRunnable.session.run(cells, (kind, text) => {
+            events.push([kind, text]);
+            if (kind === "finished" || kind === "crashed") resolve();
+        }));
+        results.push(events);
+    }
+    return results;
+}"""
+
+
+class Cell:
+    """A runnable cell, as a reader uses it."""
+
+    def __init__(self, page, index, tag="from-scratch"):
+        self.element = page.locator(f".cell.tag_{tag}").nth(index)
+        self.editor = self.element.locator("textarea")
+        self.output = self.element.locator(".dq-run-output")
+        self.status = self.element.locator(".dq-run-status")
+
+    def button(self, name):
+        return self.element.get_by_role("button", name=name, exact=True)
+
+    def start(self, source=None):
+        if source is not None:
+            self.editor.fill(source)
+        self.button("Run").click()
+
+    def wait(self):
+        self.button("Run").wait_for()
+        return self.output.text_content()
+
+    def run(self, source=None):
+        self.start(source)
+        return self.wait()
+
+
+@pytest.fixture(autouse=True)
+def require_pyodide():
+    if not (book.HTML / pyodide_files.FOLDER).is_dir():
+        report = pytest.fail if os.environ.get("CI") else pytest.skip
+        report("The book was built without Pyodide: install npm, connect to the network, and run make book")
+
+
+def unveil(page):
+    page.evaluate("() => document.querySelectorAll('.dq-ask').forEach(question => question.open = true)")
+
+
+def reload(page):
+    page.reload()
+    unveil(page)
+
+
+def read_plotted_values(events):
+    """The first and the last value of every curve."""
+    ends = re.findall(r"goes from (\S+) to (\S+)\.[ \"]", join_text(events, "plot"))
+    return [float(value) for pair in ends for value in pair]
+
+
+@pytest.fixture
+def page(visitor):
+    """The chapter, shared by the tests that follow each other so that Python is loaded once. It is reset after each."""
+    page = visitor.view(f"{CHAPTER}?running", 1300, "light")
+    unveil(page)
+    yield page
+    for button in page.get_by_role("button", name="Reset", exact=True).element_handles():
+        button.dispatch_event("click")
+    problems = page.problems.copy()
+    page.problems.clear()
+    assert problems == []
+
+
+@pytest.fixture
+def fresh_page(visitor):
+    with visitor.page(CHAPTER, wait_for_maths=False) as page:
+        unveil(page)
+        yield page
+
+
+def test_python_comes_from_the_site_and_only_after_the_first_click(fresh_page):
+    def list_python_files():
+        return {url.rpartition("/")[2] for url in fresh_page.loaded if "/_static/python/" in url}
+
+    index, example = next((index, one) for index, one in enumerate(list_examples(NOTEBOOK)) if one.stored)
+    cell = Cell(fresh_page, index)
+    cell.editor.click()
+    assert list_python_files() == set() and fresh_page.workers == []
+    assert cell.element.locator(".cell_output").is_visible()
+    assert cell.run() == example.stored
+    assert not cell.element.locator(".cell_output").is_visible()
+    assert list_python_files() == {*pyodide_files.PYODIDE_MEMBERS, "numpy.whl", "helpers.zip"}
+    assert fresh_page.problems == []
+
+
+def test_run_uses_the_earlier_cells_as_edited_in_a_fresh_namespace(page):
+    first = Cell(page, 0)
+    second = Cell(page, 1)
+    assert first.run("base = 20\nprint('first')") == "first\n"
+    assert second.run("leftover = 1\nbase + 1") == "21\n"
+    first.editor.fill("base = 30")
+    assert second.run("print(base, 'leftover' in globals())") == "30 False\n"
+    assert first.run() == ""
+    assert "prints nothing" in first.status.text_content()
+
+
+def test_a_traceback_has_only_the_readers_lines(page):
+    cell = Cell(page, 0)
+    output = cell.run("import numpy as np\nprint('before')\nnp.linalg.inv(np.zeros((2, 2)))")
+    assert output.startswith("before\nTraceback") and output.endswith("LinAlgError: Singular matrix\n")
+    assert output.count("File ") == 1 and "line 3" in output and "np.linalg.inv(np.zeros((2, 2)))" in output
+    assert "SyntaxError" in cell.run("def broken(:")
+    assert "only NumPy and the standard library" in cell.run("import matplotlib")
+    assert "RecursionError" in cell.run("def f():\n    f()\nf()")
+
+
+def test_a_failure_in_an_earlier_cell_leads_to_that_cell(page):
+    first = Cell(page, 0)
+    second = Cell(page, 1)
+    first.editor.fill("1 / 0")
+    output = second.run("print('reached')")
+    assert "an earlier cell" in output and "ZeroDivisionError" in output and "reached" not in output
+    second.button("Go to that cell").click()
+    assert first.editor.evaluate("editor => editor === document.activeElement")
+
+
+def test_a_plot_is_drawn_and_the_readers_text_stays_text(page):
+    cell = Cell(page, 0)
+    cell.run(f"text = {HOSTILE!r}\nprint(text)\nplot({{text: [1, 2]}}, caption=text)\nraise ValueError(text)")
+    picture = cell.output.get_by_role("img")
+    assert "goes from 1 to 2" in picture.get_attribute("aria-label")
+    assert picture.bounding_box()["height"] > 200
+    assert picture.bounding_box()["width"] <= 500
+    assert picture.locator("path[stroke-width='2']").last.bounding_box()["width"] > 300
+    for selector in (".dq-run-stdout", "svg", "figcaption", ".dq-run-error"):
+        assert HOSTILE in cell.output.locator(selector).text_content()
+    assert cell.element.locator("img, script").count() == 0
+    assert page.evaluate("window.hacked") is None
+
+
+def test_markup_in_a_plot_is_reduced_to_what_plot_draws(page):
+    cell = Cell(page, 0)
+    svg = '<svg onclick="window.hacked=1"><image href="x"/><path d="M0 0h9" fill="url(x)"/></svg>'
+    cell.run(f"import sys\nfrom lessons._plotting import Plot\nsys.displayhook(Plot({svg!r}, '', ''))")
+    assert cell.output.locator("figure").inner_html() == '<svg><path d="M0 0h9"></path></svg>'
+
+
+def test_an_exercise_says_whether_the_answer_is_right(page):
+    exercise = list_exercises(NOTEBOOK)[-1]
+    cell = Cell(page, -1, "exercise")
+    assert cell.element.locator(".cell_output").count() == 0
+    assert "is not written yet" in cell.run()
+    assert "raised an error in line" in cell.run(exercise.answer(f"def {exercise.name}(*args, **kwargs): 1 / 0"))
+    assert cell.output.locator("[data-verdict=wrong]").count() == 1
+    assert cell.run(exercise.answer(exercise.solution)) == f"Correct: {exercise.name} passes the test.\n"
+    assert cell.output.locator("[data-verdict=correct]").count() == 1
+
+
+@pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
+def test_examples_and_solutions_give_in_pyodide_what_they_give_in_cpython(page, path):
+    runs = [example.cells for example in list_examples(path)]
+    runs += [[*exercise.before, exercise.answer(exercise.solution)] for exercise in list_exercises(path)]
+    for cells, found, expected in zip(runs, page.evaluate(RUN_ALL, runs), run_bare(runs), strict=True):
+        assert join_text(found, "error", "stderr", "crashed") == "", cells[-1]
+        assert join_text(found, "stdout") == join_text(expected, "stdout"), cells[-1]
+        # Plots state their values to three digits, and a curve that has converged ends in rounding errors.
+        assert read_plotted_values(found) == pytest.approx(read_plotted_values(expected), rel=0.02, abs=1e-10), cells[
+            -1
+        ]
+
+
+def test_endless_loops_can_be_stopped(page):
+    cell = Cell(page, 0)
+    cell.start("print('looping')\nwhile True:\n    pass")
+    cell.output.get_by_text("looping").wait_for()
+    cell.button("Stop").click()
+    assert cell.status.text_content() == "Stopped."
+
+    cell.start("while True:\n    print('again')")
+    cell.output.get_by_text("too long").wait_for()
+    assert len(cell.output.text_content()) < 21_000
+    assert Cell(page, 1).editor.is_editable()
+    cell.button("Stop").click()
+    assert cell.run("6 * 7") == "42\n"
+
+
+def test_the_keyboard_indents_runs_undoes_and_leaves(page):
+    cell = Cell(page, 0)
+    keyboard = page.keyboard
+    cell.editor.fill("")
+    keyboard.type("def f():\nif True:\nreturn 1\n")
+    keyboard.press("Backspace")
+    keyboard.type("f()")
+    source = "def f():\n    if True:\n        return 1\nf()"
+    assert cell.editor.input_value() == source
+    assert cell.element.locator(".dq-editor-code").text_content() == f"{source}\n"
+    assert cell.element.locator(".k").all_text_contents() == ["def", "if", "return"]
+    keyboard.press("Control+a")
+    keyboard.press("Tab")
+    assert cell.editor.input_value() == "    " + source.replace("\n", "\n    ")
+    keyboard.press("Control+z")
+    assert cell.editor.input_value() == source
+    keyboard.press("Shift+Enter")
+    assert cell.wait() == "1\n"
+    keyboard.press("Control+a")
+    keyboard.press("Shift+Tab")
+    assert cell.editor.input_value() == "def f():\nif True:\n    return 1\nf()"
+    keyboard.press("Escape")
+    keyboard.press("Tab")
+    assert not cell.editor.evaluate("editor => editor === document.activeElement")
+    keyboard.press("Shift+Tab")
+    keyboard.press("Tab")  # a reader who only passes through changes nothing
+    assert not cell.editor.evaluate("editor => editor === document.activeElement")
+
+
+@pytest.mark.parametrize("width", [1300, 360])
+def test_the_textarea_covers_the_code_exactly(visitor, width):
+    with visitor.page(CHAPTER, width, wait_for_maths=False) as page:
+        unveil(page)
+        cell = Cell(page, 0)
+        cell.editor.fill("x = 1  # " + "a long comment " * 30 + "\n\n\ty = 2\n")
+        overflow = cell.editor.evaluate("e => [e.scrollWidth - e.clientWidth, e.scrollHeight - e.clientHeight]")
+        assert overflow == [0, 0]
+        assert page.evaluate("document.documentElement.scrollWidth") <= width
+
+
+def test_edits_survive_a_reload_until_they_are_reset(fresh_page):
+    cell = Cell(fresh_page, 0)
+    original = cell.editor.input_value()
+    cell.editor.fill("mine = 1")
+    reload(fresh_page)
+    assert cell.editor.input_value() == "mine = 1"
+    cell.button("Reset").click()
+    assert cell.editor.input_value() == original
+    cell.button("Undo reset").click()
+    assert cell.editor.input_value() == "mine = 1"
+    cell.button("Reset").click()
+    reload(fresh_page)
+    assert cell.editor.input_value() == original
+
+
+def test_an_edit_is_offered_when_the_book_has_changed_its_cell(fresh_page):
+    cell = Cell(fresh_page, -1, "exercise")
+    mine = f"{cell.editor.input_value()}\n# {HOSTILE}"
+    cell.editor.fill(mine)
+    html = (book.HTML / CHAPTER).read_text(encoding="utf8").replace("NotImplementedError", "NotImplementedError()")
+    fresh_page.route(f"**/{CHAPTER}", lambda route: route.fulfill(body=html, content_type="text/html; charset=utf-8"))
+    for _ in range(2):  # the offer stays until the reader decides
+        reload(fresh_page)
+        assert "NotImplementedError()" in cell.editor.input_value()
+        assert cell.element.locator(".dq-run-offer pre").text_content() == mine
+    cell.button("Use my version").click()
+    reload(fresh_page)
+    assert cell.editor.input_value() == mine
+    assert fresh_page.locator(".dq-run-offer").count() == 0
+
+
+def test_a_reader_is_told_when_edits_cannot_be_saved(fresh_page):
+    fresh_page.add_init_script("Object.defineProperty(window, 'localStorage', {get() { throw new Error('denied'); }})")
+    reload(fresh_page)
+    cell = Cell(fresh_page, 0)
+    cell.editor.fill("mine = 1")
+    assert "does not save your edits" in cell.status.text_content()
+
+
+@pytest.mark.parametrize("name", ["pyodide.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "numpy.whl"])
+def test_a_missing_file_is_reported(fresh_page, name):
+    fresh_page.route(f"**/{name}", lambda route: route.fulfill(status=404))
+    assert "Python could not start" in Cell(fresh_page, 0).run("6 * 7")
+
+
+def test_a_page_opened_from_a_file_has_one_hint_and_no_buttons(visitor):
+    with visitor.page((book.HTML / CHAPTER).as_uri(), wait_for_maths=False) as page:
+        assert page.locator(".dq-run-button, .dq-editor").count() == 0
+        assert "make serve" in page.locator(".dq-run-hint").text_content()
+        assert page.problems == []
+
+
+@pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
+def test_a_page_holds_the_code_of_its_notebook_and_its_slides_have_no_buttons(path):
+    file = book.HTML / path.relative_to(ROOT).with_suffix(".html")
+    page = BeautifulSoup(file.read_text(encoding="utf8"), "html.parser")
+    for tag in ("from-scratch", "exercise", "exercise-test"):
+        shown = [code.text.strip() for code in page.select(f".cell.tag_{tag} .cell_input pre")]
+        assert shown == [cell["source"].strip() for cell in read_cells(path) if tag in cell["tags"]]
+    scripted = [other for other in book.HTML.rglob(f"{path.stem}*.html") if b"dqRunnable" in other.read_bytes()]
+    assert file in scripted
+    assert not any(b'class="reveal"' in other.read_bytes() for other in scripted)
