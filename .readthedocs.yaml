@@ -6,6 +6,7 @@ build:
   os: ubuntu-24.04
   tools:
     python: "3.12"
+    nodejs: "22"  # for npm, with which the build gets Pyodide for the pages
   commands:
     - make site URL="$READTHEDOCS_CANONICAL_URL"
     - mkdir -p "$READTHEDOCS_OUTPUT"

@@ -5,6 +5,7 @@ channels: [conda-forge]
 dependencies:
   - python=3.12  # Binder understands this form alone
   - pip
+  - nodejs  # for npm, with which the build gets Pyodide for the pages
   - click>=8.1,<9
   - cloudpickle>=3,<4
   - ipython>=7.34,<10

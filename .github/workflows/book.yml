@@ -30,14 +30,14 @@ jobs:
       - uses: actions/setup-python@v5
         with:
           python-version: "3.12"
-      - uses: actions/cache@v4 # executed chapters and compiled kernels
+      - uses: actions/cache@v4 # executed chapters, compiled kernels and Pyodide
         with:
           path: |
             _build/executed
             ~/.cache/dqlab
           key: book-${{ github.sha }}
           restore-keys: book-
-      - run: make site
+      - run: make site # it gets Pyodide with the npm that the runner has
       # Never rewrite the branch: the JupyterHub button (nbgitpuller) merges it into every reader's copy.
       - name: Commit the site on top of the branch
         working-directory: _build/site

@@ -57,7 +57,7 @@ def test_environment_for_conda_equals_the_project():
     (version,) = conda.pop("python")
     assert re.fullmatch(r"=\d+\.\d+", version)  # repo2docker passes over every other form
     assert SpecifierSet(PROJECT["requires-python"]).contains(version[1:])
-    assert conda.pop("pip") == frozenset()
+    assert conda.pop("pip") == conda.pop("nodejs") == frozenset()
     assert pip[-1] == "-e ."
     by_pip = dict(split(entry) for entry in pip[:-1])
     assert set(by_pip) == NOT_ON_CONDA
