@@ -8,6 +8,7 @@ parts:
       - file: book/differential/quantizers
       - file: book/differential/gradient-descent
       - file: book/differential/differential-quantization
+      - file: book/differential/adaptive-ranges
       - file: book/differential/momentum
       - file: book/differential/heavy-ball
       - file: book/differential/converses

@@ -83,7 +83,7 @@
    test: "tests/papers/lin/test_claims_gradient_descent.py::test_a_digit_costs_the_same_bits_at_every_condition_number", verdict: tight,
    note: "Such rates exist if n log₂(1/σ_GD) ≥ 1. Above the lossless rate log₂(1/σ_GD) the price grows in proportion to the rate."}
 - {id: "lin:adaptive", paper: lin, kind: Theorem, number: "beyond III.1", title: "Adaptive increments: without L, μ or D, the server converges whenever the worker does",
-   chapter: differential/differential-quantization, function: dqlab.algorithms.dq_adaptive,
+   chapter: differential/adaptive-ranges, function: dqlab.algorithms.dq_adaptive,
    test: "tests/algorithms/test_adaptive.py::test_a_target_that_stays_in_a_band_is_followed_within_five_times_its_radius", verdict: holds,
    note: "Not in the paper. The speed is proved for a fixed target, and measured otherwise."}
 - {id: "lin:thm-III.1-tight", paper: lin, kind: Theorem, number: "III.1", title: "above the lossless threshold the factor is σ_GD",
@@ -106,14 +106,14 @@
    chapter: differential/differential-quantization, function: dqlab.algorithms.nq_gd,
    test: "tests/papers/lin/test_claims_gradient_descent.py::test_dq_gd_beats_naive_quantization", verdict: holds}
 - {id: "lin:lem-E.1", paper: lin, kind: Lemma, number: "E.1", title: "Error feedback, (30) and (192)-(203)",
-   chapter: differential/differential-quantization, function: dqlab.theory.lin.ef_gd_step,
+   chapter: differential/adaptive-ranges, function: dqlab.theory.lin.ef_gd_step,
    test: "tests/papers/lin/test_claims_gradient_descent.py::test_lemma_E_1_error_feedback", verdict: holds}
 - {id: "lin:ef-rate", paper: lin, kind: Remark, number: "beyond Lemma E.1", title: "A linear rate for error feedback, with its ranges",
-   chapter: differential/differential-quantization, function: dqlab.theory.lin.ef_gd_contraction_factor,
+   chapter: differential/adaptive-ranges, function: dqlab.theory.lin.ef_gd_contraction_factor,
    test: "tests/papers/lin/test_claims_gradient_descent.py::test_error_feedback_with_explicit_ranges", verdict: holds,
    note: "Not in the paper: it makes the remark that error feedback need not improve on NQ-GD quantitative."}
 - {id: "lin:ef-short-steps", paper: lin, kind: Remark, number: "beyond Lemma E.1", title: "With short steps error feedback converges at every ρ′ < 1",
-   chapter: differential/differential-quantization, function: dqlab.algorithms.ef_gd,
+   chapter: differential/adaptive-ranges, function: dqlab.algorithms.ef_gd,
    test: "tests/papers/lin/test_claims_gradient_descent.py::test_short_steps_let_error_feedback_converge_where_naive_quantization_does_not", verdict: holds,
    note: "Not in the paper. The bound of NQ-GD gains nothing from short steps."}
 - {id: "lin:fig-3", paper: lin, kind: Figure, number: "3", title: "Measured factors against the bounds (21), (23), (28)",
@@ -429,11 +429,11 @@
    test: "tests/experiments/test_lin_lattices.py::test_a_ball_of_the_cubic_lattice_needs_a_high_rate_to_be_within_2_07", verdict: holds with a correction,
    note: "Not in the paper, and only at high rate: for n = 104 it is 2.48 at 3 bits and 3.41 at the threshold of DQ-GD."}
 - {id: "lin:dq-gd-lattices", paper: lin, kind: Remark, number: "beyond Section IV-A", title: "With ranges by length DQ-GD runs at σ_GD on lattices where it diverges with the scalar quantizer",
-   chapter: differential/differential-quantization, function: dqlab.experiments.lin.lattice_rates,
+   chapter: differential/lattices, function: dqlab.experiments.lin.lattice_rates,
    test: "tests/experiments/test_lin_lattices.py::test_at_3_bits_e8_converges_where_the_scalar_quantizer_diverges", verdict: holds,
    note: "104 unknowns, 3 bits per dimension, on a random survey and, where it is at hand, on ash331. With ranges by the largest coordinate the scalar quantizer needs no lattice."}
 - {id: "lin:dq-gd-lattice-thresholds", paper: lin, kind: Remark, number: "beyond Section III-B", title: "With ranges by length, the lowest rate of linear convergence is that where ρ' falls below 1, for every code tried",
-   chapter: differential/differential-quantization, function: dqlab.experiments.lin.lowest_rates,
+   chapter: differential/lattices, function: dqlab.experiments.lin.lowest_rates,
    test: "tests/experiments/test_lin_lattices.py::test_lowest_rates", verdict: tight,
    note: "Below it a code that contains 0 stops where it is, and one that does not diverges by ρ' a step."}
 - {id: "lin:voronoi-own-norm", paper: lin, kind: Remark, number: "beyond III.1", title: "Voronoi codes in blocks give DQ-GD the relative radius of one block, in every dimension; cubes give less",
@@ -454,7 +454,7 @@
    test: "tests/papers/lin/test_claims_lattices.py::test_covering_efficiencies_of_balls_of_lattices", verdict: holds,
    note: "Not in the paper: ρ falls toward Θ^(1/n) as the rate grows, never below."}
 - {id: "lin:eq-52-lattices", paper: lin, kind: Remark, number: "after (52)", title: "With good quantizers DQ-GD is as fast as gradient descent",
-   chapter: differential/differential-quantization, function: dqlab.quantizers.Lattice,
+   chapter: differential/lattices, function: dqlab.quantizers.Lattice,
    test: "tests/papers/lin/test_claims_lattices.py::test_a_lattice_brings_dq_gd_to_the_optimum_where_the_scalar_quantizer_diverges", verdict: holds with a correction,
    note: "As fast as gradient descent without quantization: at n = 104 and 3 bits, where the scalar quantizer diverges. The class A_GD as defined has faster members, see Errata N10; the limit of large n itself is under (52)."}
 

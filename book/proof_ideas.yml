@@ -63,26 +63,33 @@ lin-dq-theorem-naive:
     The quantizer has rate $R$ and covering efficiency $\rho_n$, and $\rho'=\rho_n2^{-R}$.
   idea: >-
     If the distance is at most $d_t$, the range $Ld_t$ contains the gradient. The gradient step leaves
-    $\sigma_{\mathrm{GD}}d_t$ and the quantization error adds at most $\eta L\rho'd_t$; use induction.
+    $\sigmad_t$ and the quantization error adds at most $\eta L\rho'd_t$; use induction.
 lin-dq-own-norm: >-
-  The server is one error away from the unquantized path. A coordinate that is sent errs by at most $1/K$ of its range,
-  so the ranges decay with the larger of $\sigma_{\mathrm{GD}}$ and $2^{-R}$; the $\sqrt n$ of changing norms vanishes
+  The server is one error away from the unquantized path. Each coordinate errs by at most $1/K$ of its range,
+  so the ranges decay with the larger of $\sigma$ and $2^{-R}$; the $\sqrt n$ of changing norms vanishes
   in the $t$-th root.
-lin-dq-lemma-B-1: >-
-  By induction, the worker takes its gradient on the unquantized path. Subtracting the old error from the input cancels
-  it at the server, and only the new error remains.
+lin-dq-in-turns: >-
+  A coordinate that is not sent keeps its whole input in the gap. Its range is divided by $K$ once in $n/m$ steps, which
+  is $2^{-R}$ per step.
+lin-dq-lemma-B-1:
+  setting: >-
+    The quantization error of step $t$ is $e_t=q_t-u_t$, and $e_{-1}=0$.
+  idea: >-
+    An exact message would take the server to the worker. The real one misses by its own error, whatever happened before.
 lin-dq-theorem-III-1: >-
-  The server is one error away from the unquantized path. The path contracts by $\sigma_{\mathrm{GD}}$, and the ranges,
-  which bound the error, by the larger of $\sigma_{\mathrm{GD}}$ and $\rho_n2^{-R}$.
+  The server is one error away from the unquantized path. The path contracts by $\sigma$, and the ranges,
+  which bound the error, by the larger of $\sigma$ and $\rho_n2^{-R}$.
 lin-dq-lemma-B-3:
   setting: >-
     As before, $\rho'=\rho_n2^{-R}$.
   idea: >-
-    By induction: the input is a gradient of norm at most $\sigma_{\mathrm{GD}}^tLD$ minus an error of norm at most
+    By induction: the input is a gradient of norm at most $\sigma^tLD$ minus an error of norm at most
     $\rho'r_{t-1}$. Unrolling the recursion for $r_t$ gives a geometric sum.
 lin-dq-theorem-B-1: >-
   Apply the triangle inequality to $\hat x_t=x_t-\eta e_{t-1}$. Insert the bound for gradient descent and the bound on
   the quantization error.
+
+# Adaptive ranges and error feedback
 lin-dq-theorem-adaptive: >-
   Split the bits of a coordinate into streaks of equal bits. The last move of a streak is eventually at most half that
   of the previous streak plus $2\varepsilon$, so in the limit the server overshoots $c\pm\varepsilon$ by at most
