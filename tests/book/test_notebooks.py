@@ -1,4 +1,4 @@
-"""What every chapter keeps to: its anatomy, no stored outputs but checked ones, words for pictures, exercises, a control."""
+"""The rules for chapters: the form of a lesson, stored outputs, alternative texts, exercises and controls."""
 
 import ast
 import re
@@ -6,31 +6,31 @@ import re
 import nbformat
 import pytest
 
-from dqlab import algorithms
 from tests.conftest import ROOT
 from tests.support.book import CHAPTERS, PAGES, find_unattributed
 
 every_chapter = pytest.mark.parametrize("path", CHAPTERS, ids=lambda path: path.stem)
 
-ANATOMY = [
-    "The question",
-    "Definitions",
-    "Why it is true",
-    "The algorithm|The code",
-    "Experiment",
-    "Play",
-    "Predict, then run",
-    "Paper against measurement",
-    "Exercises",
-    "Take-away",
-    "References",
-]
-ALGORITHMS = {name for name in dir(algorithms) if not name.startswith("_") and callable(getattr(algorithms, name))}
+# The chapters of these folders are lessons; see "A chapter" in book/appendix/design.md.
+LESSON_FOLDERS = ["differential"]
+LESSONS = [path for path in CHAPTERS if path.parent.name in LESSON_FOLDERS]
+every_lesson = pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
+
+CLOSING = ["Exercises", "Take-away", "Notes on the paper", "References"]
+FOLDED = {"hide-input", "hide-cell"}
 KEPT = {"nbval-check-output", "keep_output"}
 
 
+def read_cells(path):
+    return nbformat.read(path, as_version=4).cells
+
+
+def read_tags(cell):
+    return set(cell.metadata.get("tags", []))
+
+
 def cells(path, kind):
-    return [cell for cell in nbformat.read(path, as_version=4).cells if cell.cell_type == kind]
+    return [cell for cell in read_cells(path) if cell.cell_type == kind]
 
 
 def prose(path):
@@ -78,20 +78,49 @@ def test_something_is_checked(path):
 
 
 @every_chapter
-def test_anatomy(path):
+def test_title_objectives_and_time(path):
     text = prose(path)
     assert len(re.findall(r"^# ", re.sub(r"(```.*?```)", "", text, flags=re.S), flags=re.M)) == 1
     start = cells(path, "markdown")[0].source
     assert "Before you start" in start and "**You will be able to**" in start and "**You need**" in start
     assert re.search(r"\*\*(Time|It takes)\*\*.*(minute|hour)", start, flags=re.S)
-    headings = [match.strip() for match in re.findall(r"^## (.+)$", text, flags=re.M)]
-    places = []
-    for wanted in ANATOMY:
-        matches = [i for i, heading in enumerate(headings) if re.match(wanted, heading)]
-        assert matches, f"no section {wanted!r}"
-        places.append(matches[0])
-    assert headings[-1].startswith("References")
-    assert places[:1] == [0] and places[-5:] == sorted(places[-5:])
+
+
+@every_chapter
+def test_closing_sections_are_in_order(path):
+    headings = re.findall(r"^## (.+?) *$", prose(path), flags=re.M)
+    expected = CLOSING if path in LESSONS else [name for name in CLOSING if name != "Notes on the paper"]
+    assert headings[-len(expected) :] == expected
+
+
+@every_lesson
+def test_the_paper_is_discussed_only_in_the_notes(path):
+    lesson = "\n".join(cell.source for cell in read_cells(path)).split("\n## Notes on the paper")[0]
+    # The lesson may point to the notes.
+    lesson = re.sub(r"[Nn]otes[ -]on[ -]the[ -]paper", "", lesson)
+    assert re.findall(r".{0,40}\b[Tt]he\s+paper\b.{0,40}", lesson) == []
+
+
+@every_lesson
+def test_the_method_is_written_from_scratch_and_by_the_reader(path):
+    scratch = [cell for cell in cells(path, "code") if "from-scratch" in read_tags(cell)]
+    assert any(re.search(r"^def ", cell.source, flags=re.M) for cell in scratch)
+    assert not any(read_tags(cell) & FOLDED for cell in scratch)
+    assert any("exercise" in read_tags(cell) for cell in cells(path, "code"))
+
+
+@every_lesson
+def test_assertions_are_folded(path):
+    visible = [cell.source for cell in cells(path, "code") if not read_tags(cell) & FOLDED]
+    assert [source for source in visible if re.search(r"^\s*assert ", source, flags=re.M)] == []
+
+
+@every_lesson
+def test_the_first_exercise_needs_no_code(path):
+    ordered = read_cells(path)
+    first_code = next(at for at, cell in enumerate(ordered) if "exercise" in read_tags(cell))
+    before = "\n".join(cell.source for cell in ordered[:first_code])
+    assert len(re.findall(r":::+\{exercise\}", before)) >= 2
 
 
 @every_chapter
@@ -136,20 +165,13 @@ def test_pictures_have_words(path):
 
 @every_chapter
 def test_no_global_randomness_and_no_clock_in_checked_cells(path):
-    for name, _ in calls(path):
-        assert not re.match(r"(np|numpy)\.random\.(?!Generator|SeedSequence)", name), name
+    for name, node in calls(path):
+        assert not re.match(r"(np|numpy)\.random\.(?!Generator|SeedSequence|default_rng)", name), name
+        is_unseeded = name.endswith("default_rng") and not (node.args or node.keywords)
+        assert not is_unseeded, name
     for cell in cells(path, "code"):
         if "nbval-check-output" in cell.metadata.get("tags", []):
             assert not re.search(r"time\.(time|perf_counter|process_time)", cell.source), cell.source
-
-
-@every_chapter
-def test_no_algorithm_is_retyped(path):
-    """A chapter shows the library's algorithms; the verbs' kernels and loops over steps stay in dqlab."""
-    for cell in cells(path, "code"):
-        for node in ast.walk(ast.parse(re.sub(r"^\s*[%!].*$", "", cell.source, flags=re.M))):
-            if isinstance(node, ast.FunctionDef):
-                assert node.name not in ALGORITHMS, node.name
 
 
 @every_chapter
