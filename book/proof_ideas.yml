@@ -155,19 +155,19 @@ lin-heavy-dq-tmm: >-
 # Converses
 lin-conv-volume: >-
   If every point of the ball is within $d$ of one of the $N$ points, comparing volumes gives $Nd^n\ge D^n$. The server
-  can reach at most $2^{nRT}$ points; put the minimiser at the farthest point.
+  has at most $2^{nRT}$ end points; put the minimiser in a deepest hole.
 lin-conv-almost: >-
   The balls of radius $\varepsilon_T$ around the $2^{nRT}$ end points fill at most a fraction $T^{-2}$ of the volume.
-  These probabilities are summable, so the Borel–Cantelli lemma applies.
+  These probabilities have a finite sum, so with probability 1 the luck ends.
+lin-conv-no-faster: >-
+  A server that converges faster than $\sigma^t$ cannot afford moves of length $c\,\sigma^t$. It must therefore stop,
+  exactly at $x^*$, and there are only countably many end points.
+lin-conv-exact: >-
+  The upper bound is the convergence theorem. Counting gives $2^{-R}$, and the ranges, which are at least
+  $\sigma^tLD$, give $\sigma$.
 lin-conv-dictation: >-
   Large ranges force quantization errors in new directions, until the errors span $\R^n$. The worker may then choose any
   input, and sends $(\hat x_t-x^*)/\eta$, the step to the minimiser.
-lin-conv-no-faster: >-
-  A nonzero step is at least a fixed fraction of the range. A server that converges faster than $\sigma^t$ must
-  therefore stop, exactly at $x^*$, and only countably many points can be reached in this way.
-lin-conv-exact: >-
-  The upper bound is the convergence theorem. Counting gives $2^{-R}$, and the ranges, which are at least
-  $\sigma_{\mathrm{GD}}^tLD$, give $\sigma_{\mathrm{GD}}$.
 lin-conv-hidden: >-
   Use a quantizer that overshoots by a factor $1+\theta$, so that its error stores a multiple of the last step. The
   scheme is then triple momentum with a perturbation that vanishes as the rate grows.
