@@ -188,17 +188,17 @@ lin-lat-own-norm: >-
 
 # Many workers
 lin-many-theorem-V-1: >-
-  Minimise the convex function $\sum_kL_k2^{-R_k}$ for a given sum rate. By the Karush–Kuhn–Tucker conditions, all
-  workers with a positive rate have the same term $\nu$, and those with $L_k\le\nu$ are silent.
-lin-many-lemma-D-1: >-
-  The server's step is a gradient step on $f$, which contracts by $\sigma_{\mathrm{GD}}$, plus $\eta$ times the mean
-  error. Apply the triangle inequality.
-lin-many-theorem-D-1:
+  Moving rate from a smaller term $L_k2^{-R_k}$ to a larger one lowers their sum. So at the minimum all workers who
+  send have the same term $\nu$, and those with $L_k\le\nu$ are silent.
+lin-many-lemma-D-1:
   setting: >-
-    Let $C=\frac{\eta\rho_n}K\sum_kL_k2^{-R_k}$.
+    The error of worker $k$ is $e_{t,k}=q_{t,k}-\nabla f_k(\hat x_t)$.
   idea: >-
-    By induction. All local gradients vanish at the shared minimiser, so they stay in range, and the errors add at most
-    $C\sigma^tD$ to the distance.
+    The server's step is an exact step on $f$, which contracts by $\sigma$, plus $\eta$ times the mean error. Apply
+    the triangle inequality.
+lin-many-theorem-D-1: >-
+  By induction. Every worker's gradient vanishes at the shared minimiser, so it fits into its range, and the errors add
+  at most $C$ times the bound on the distance.
 lin-many-one: >-
   The condition number of $f$ is a weighted mean of the workers' condition numbers, so the smallest is at most $\kappa$.
   That worker's minimiser is $x^*$; apply the theorem for one worker.
@@ -213,7 +213,7 @@ lin-many-theorem-differences: >-
   errors. The bounds on distance and range thus obey a linear recursion without a constant term.
 lin-many-converse: >-
   The minimisers that produce one transcript form a product set, so some worker's minimiser remains uncertain. It enters
-  $x^*$ with the weight $1/K$; a volume bound, summed over transcripts, gives the result.
+  $x^*$ with the weight $1/N$; a volume bound, summed over transcripts, gives the result.
 
 # Oracles
 may-lemma-lipschitz: >-
