@@ -3,37 +3,21 @@
 # A `setting` stands above the statement. It repeats hypotheses and symbols that the chapter gives in the prose before it.
 
 # The bit bottleneck
-lin-bottleneck-dq:
-  setting: >-
-    DQ-GD quantizes $u_t=(\hat x_t-x_{t+1})/\eta$, the step that takes the server to the unquantized iterate. The step
-    size is $\eta=\frac2{L+\mu}$ and $\sigma_{\mathrm{GD}}=\frac{\kappa-1}{\kappa+1}$.
-  idea: >-
-    Proved in the chapter on differential quantization. Each message corrects the error of the last, so the server is
-    one quantization error away from the unquantized path, and the range of that error shrinks geometrically.
-lin-bottleneck-converse: >-
-  The first bound counts the server's possible end points. The second, proved in the chapter on converses, holds because
-  a nonzero step is at least a fixed fraction of its range, and the ranges shrink no faster than
-  $\sigma_{\mathrm{GD}}^t$.
-lin-bottleneck-nq:
-  setting: >-
-    NQ-GD quantizes $u_t=\nabla f(\hat x_t)$, with a quantizer of covering efficiency $\rho_n$.
-  idea: >-
-    Proved in the chapter on differential quantization. Every step adds a quantization error proportional to the current
-    bound on the distance, so the two factors add.
 lin-bottleneck-counting: >-
   The server has at most $2^{nRT}$ possible end points. By volume, balls around them cover the ball of radius $D$ only
   if their radius is at least $D\,2^{-RT}$; put the minimiser at the farthest point.
+lin-bottleneck-bisection: >-
+  Each coordinate receives $RT$ bits, and each bit halves its largest possible error. The factor $\sqrt n$ turns the
+  largest coordinate of the error into a length.
 lin-bottleneck-cheapest:
   setting: >-
-    With the factor $\sigma$, a digit costs $B(R)=nR/\log_{10}(1/\sigma)$ bits. The lossless rate is
-    $R^*=\log_2(1/\sigma_{\mathrm{GD}})$.
+    With the factor $c$, a digit costs $B(R)=nR/\log_{10}(1/c)$ bits. The lossless rate is $R^*=\log_2(1/\sigma)$.
   idea: >-
-    Substitute $\sigma=2^{-\min\{R,R^*\}}$ into the price of a digit. Bits beyond $R^*$ do not improve the factor.
+    Substitute $c=2^{-\min\{R,R^*\}}$ into the price of a digit. Bits beyond $R^*$ do not improve the factor.
 
 # Quantizers
 lin-quantizers-uniform: >-
-  Each coordinate errs by at most half a cell, $1/K$, and at a corner of a cell all $n$ do. The largest ball inside the
-  cube has radius 1.
+  Each coordinate is wrong by at most half a cell, $r/K$. At a corner of a cell all $n$ are wrong by exactly that.
 lin-quantizers-volume: >-
   Balls of radius $d$ around the quantizer's points cover a ball of radius $r$. Compare volumes and take $n$-th roots.
 lin-quantizers-own-norm: >-
@@ -49,7 +33,7 @@ lin-gd-lemma-B-2: >-
   $\frac2{L+\mu}$ maps the centre of this ball to $d$, so the new error is at most the scaled radius.
 lin-gd-cocoercive: >-
   Subtract $\frac\mu2\norm x^2$ to get a convex, $(L-\mu)$-smooth function, and combine its upper and lower bounds at
-  both points. This gives $\inner{g-\mu d}{Ld-g}\ge0$, which by Thales' theorem describes the ball.
+  both points. This gives $\norm{g-\mu d}^2\le(L-\mu)\inner{g-\mu d}d$, and completing the square gives the ball.
 lin-gd-any-step: >-
   The step $\eta g$ lies in the ball with diameter from $\eta\mu d_t$ to $\eta Ld_t$. The point of this ball farthest
   from $d_t$ is an end of that diameter.
@@ -99,18 +83,21 @@ lin-dq-lemma-E-1: >-
   Smoothness bounds the effect of this shift; then change back from $z$ to $\hat x$.
 
 # Momentum
-lin-mom-lemma-quadratic:
-  setting: >-
-    Here $s=1-\frac1{\sqrt\kappa}$.
-  idea: >-
-    Along each eigenvector the error obeys a second-order linear recursion whose roots have modulus at most
-    $\sigma_{\mathrm{HB}}$, or $s$. The worst case is a double root, which contributes the factor linear in $t$.
+lin-mom-lemma-quadratic: >-
+  Along each eigenvector the error obeys a second-order recursion whose roots have the size $\sigma_{\mathrm{HB}}$. The
+  worst case is the double root at the eigenvalue $L$, which gives the factor linear in $t$.
+lin-mom-lemma-agd-quadratic: >-
+  Along each eigenvector the error obeys a second-order recursion whose roots have a size of at most $s$. The worst case
+  is the double root at the eigenvalue $\mu$.
+lin-mom-lemma-B-7: >-
+  An exact message would take the server to the worker, so only the new error remains. Insert this for the last two
+  steps into the definition of the input.
 lin-mom-lemma-B-5: >-
-  Nesterov's theorem, cited and not proved here, bounds $f(y_t)-f(x^*)$, and strong convexity turns this into a
-  distance. The point $x_t$ is a fixed combination of $y_t$ and $y_{t-1}$.
+  Nesterov's theorem, cited and not proved here, bounds $f(x_t)-f(x^*)$, and strong convexity turns this into a
+  distance. The point $y_t$ is a fixed combination of $x_t$ and $x_{t-1}$.
 lin-mom-free: >-
-  The error bounds decay with the factor $\max\{\sigma,2^{-R}\}$. The server's deviation from the unquantized path obeys
-  $d_{t+1}=\gamma d_t-\eta e_t$, so old errors decay by $\gamma$ per step.
+  Subtract the worker's step from the server's: the gradients cancel, and old errors fade by $\gamma$ per step. Every
+  input fits, so new errors shrink with the factor $\max\{\sigma,2^{-R}\}$.
 lin-mom-total: >-
   At such a rate the factor is $2^{-R}$: up to a polynomial in $T$, every $n$ bits halve the distance. Counting end
   points shows that no scheme does better.
@@ -118,12 +105,12 @@ lin-mom-noisy: >-
   As for DQ-GD, the server's deviation is $-\eta_{t-1}e_{t-1}$. The ranges obey a contracting recursion, so the errors
   are bounded and the deviation is of the order of the step size.
 lin-mom-theorem-III-2: >-
-  The input is a gradient on the unquantized path minus a combination of the last two errors, so by induction it stays
-  in range. The ranges obey a second-order recursion with the dominant root $\zeta_+$, driven by gradients that decay
-  with $\sigma_{\mathrm{AGD}}$.
+  As for DQ-HB: the input is a gradient on the unquantized path minus the correction, and the ranges shrink with
+  $\max\{\sigma_{\mathrm{AGD}},\zeta_+\}$.
 lin-mom-theorem-III-3: >-
-  As for DQ-AGD: the server is one error away from the unquantized path, and the ranges decay with
-  $\max\{\sigma_{\mathrm{HB}},\zeta_+\}$. The bound on heavy ball's own gradients needs a quadratic $f$.
+  The input is a gradient minus the correction, so by induction it fits. The ranges shrink with the slower of two
+  factors: that of the gradients, and the root $\zeta_+$ of their own recursion. The server is one error away from the
+  worker.
 lin-mom-lemma-B-4: >-
   By induction. The correction $\ell_t$ in the input is exactly what the old errors contribute to the server's momentum
   step, so they cancel and only the new error remains.
@@ -145,12 +132,15 @@ lin-heavy-tmm-bound: >-
   Combine two inequalities for smooth convex functions, with the weights $1-s^2$ and $s^2$, into a Lyapunov function
   with $V_{t+1}\le s^2V_t$. It bounds an extrapolated point, and the iterates are convex combinations of such points and
   the start.
+lin-heavy-last-error: >-
+  The bound on the look-ahead point shows that $G_t$ bounds the gradient. Old errors fade by $\gamma\le s$ per step, so
+  the theorem on the last error alone gives the factor.
 lin-heavy-any: >-
   By induction. The errors subtracted in $u_t$ are exactly those that the server's momentum step carries forward, so
   they cancel.
 lin-heavy-dq-tmm: >-
   The bound for triple momentum shows that the first term of $r_t$ bounds the gradient, and the other terms bound the
-  correction. The rest is the proof for DQ-AGD.
+  correction. The rest is the proof for DQ-HB.
 
 # Converses
 lin-conv-volume: >-
@@ -176,15 +166,25 @@ lin-conv-lemma-C-2: >-
   has the coordinates $\sigma_{\mathrm{HB}}^i$, and its tail remains as error.
 
 # Lattices
+lin-lat-e8: >-
+  If the distances of the coordinates to the integers add up to at most 2, then $D_8$ has a point within distance 1.
+  Otherwise their distances to the half-integers add up to less than 2, and the shifted copy has such a point.
 lin-lat-lemma-voronoi: >-
-  A lattice point nearest to $x$ has norm at most $c+R_{\rm c}=s\,r_{\rm p}$, so it lies in the Voronoi cell of
-  $s\Lambda$ and is decoded correctly. The error is then at most the covering radius.
-lin-lat-lemma-ball: >-
-  Some lattice point nearest to $x$ is shorter than $c+R_{\rm c}=d$, so it is in the code. Estimate $N$ by the volume of
-  $\mathcal B(d)$ divided by the volume of a cell.
-lin-lat-own-norm: >-
-  Measure a vector by its longest block: in this norm the error is at most $\rho'_{\rm b}r_t$. Repeat the proof for the
-  scalar quantizer; the factor $\sqrt{n/b}$ vanishes in the $t$-th root.
+  A lattice point nearest to $x$ has a length of at most $c+R_{\rm c}=s\,r_{\rm p}$, so it is the shortest point with its
+  remainders and is decoded correctly. The error is then at most the covering radius.
+lin-lat-lemma-ball:
+  setting: >-
+    $\rho'$ is the worst error divided by the range, and $\rho=2^R\rho'$ is the covering efficiency.
+  idea: >-
+    Some lattice point nearest to $x$ is shorter than $c+R_{\rm c}=\ell$, so it is in the code. Estimate $N$ by the volume
+    of the ball of radius $\ell$, divided by the volume of a cell.
+lin-lat-own-norm:
+  setting: >-
+    The objective is $L$-smooth and strongly convex, its minimiser is within $D$ of the start, and gradient descent has
+    the worst-case factor $\sigma$.
+  idea: >-
+    Measure a vector by its longest block: in this norm the error is at most $\rho'_{\rm b}r_t$. Repeat the proof for the
+    scalar quantizer; the number of blocks vanishes in the $t$-th root.
 
 # Many workers
 lin-many-theorem-V-1: >-
