@@ -243,6 +243,8 @@ def test_the_textarea_covers_the_code_exactly(visitor, width):
         overflow = cell.editor.evaluate("e => [e.scrollWidth - e.clientWidth, e.scrollHeight - e.clientHeight]")
         assert overflow == [0, 0]
         assert page.evaluate("document.documentElement.scrollWidth") <= width
+        page.keyboard.type("a long line " * 6 + "\n")
+        assert cell.editor.evaluate("editor => editor.closest('pre').scrollLeft") == 0
 
 
 def test_edits_survive_a_reload_until_they_are_reset(fresh_page):

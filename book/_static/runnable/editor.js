@@ -119,6 +119,7 @@
       if (OPENS_BLOCK.test(line) && !line.trim().startsWith("#")) indentation += INDENT;
       else if (ENDS_BLOCK.test(line)) indentation = indentation.slice(INDENT.length);
       this.replace(this.input.selectionStart, this.input.selectionEnd, `\n${indentation}`);
+      this.input.closest("pre").scrollLeft = 0; // on a narrow screen the caret would be out of sight
     }
 
     indent(isOutwards) {

@@ -41,7 +41,7 @@
     }
 
     addPlot(svg) {
-      const figure = create("figure", "");
+      const figure = create("figure", "dq-picture");
       // The HTML parser accepts labels with control characters, which XML forbids. Such a document runs and loads nothing.
       const drawing = new DOMParser().parseFromString(svg, "text/html").querySelector("svg");
       if (drawing) figure.append(copyPlot(drawing));
