@@ -47,7 +47,7 @@ lin-dq-theorem-naive:
     The quantizer has rate $R$ and covering efficiency $\rho_n$, and $\rho'=\rho_n2^{-R}$.
   idea: >-
     If the distance is at most $d_t$, the range $Ld_t$ contains the gradient. The gradient step leaves
-    $\sigmad_t$ and the quantization error adds at most $\eta L\rho'd_t$; use induction.
+    $\sigma d_t$ and the quantization error adds at most $\eta L\rho'd_t$; use induction.
 lin-dq-own-norm: >-
   The server is one error away from the unquantized path. Each coordinate errs by at most $1/K$ of its range,
   so the ranges decay with the larger of $\sigma$ and $2^{-R}$; the $\sqrt n$ of changing norms vanishes
