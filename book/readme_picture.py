@@ -5,6 +5,7 @@ from types import SimpleNamespace
 
 import numpy as np
 from matplotlib.figure import Figure
+from matplotlib.patches import FancyBboxPatch
 
 import dqlab as dq
 
@@ -86,15 +87,23 @@ def draw(runs):
     return f"{opening}>{STYLE}{rest}\n"
 
 
+def draw_mark(axes):
+    """The site's mark, in the coordinates and the colour of favicon.svg."""
+    axes.add_patch(FancyBboxPatch((7, 7), 18, 18, boxstyle="round,pad=7", color="#0a5a9c", linewidth=0))
+    corners = [5, 13, 19, 23, 27], [7, 16, 22, 25, 25]
+    axes.step(*corners, where="post", color="white", linewidth=6, solid_capstyle="round", solid_joinstyle="round")
+    axes.set(xlim=(0, 32), ylim=(32, 0), aspect="equal")
+    axes.set_axis_off()
+
+
 def draw_card(runs):
     """A picture of 1200 by 630 pixels, the size that most sites show: the question, and the same curves."""
     figure = Figure(figsize=(12, 6.3), dpi=100, facecolor="white")
+    draw_mark(figure.add_axes((0.03, 0.78, 0.085, 0.16)))
+    figure.text(0.13, 0.9, "How many bits does distributed optimisation need?", fontsize=24, weight="bold", va="center")
     figure.text(
-        0.05, 0.86, "How many bits does distributed optimisation need?", fontsize=25.5, weight="bold", va="center"
-    )
-    figure.text(
-        0.05,
-        0.76,
+        0.13,
+        0.81,
         "dqlab: a book, a library and a course on compressed communication",
         fontsize=20,
         va="center",

@@ -84,7 +84,7 @@ def keep_entries(app: Sphinx, env: BuildEnvironment) -> None:
 
 
 class Words(SearchEnglish):
-    """Nobody looks for the digits of a result, and every page loads the index."""
+    """Nobody looks for the digits of a result, and they would make the index slower to load."""
 
     def word_filter(self, word: str) -> bool:
         return super().word_filter(word) and not re.fullmatch(r"0\d.*|\d{5,}", word)

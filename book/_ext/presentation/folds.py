@@ -14,6 +14,7 @@ INPUT = "input"
 ALL = "all"
 
 CODE = "code"
+SETUP = "setup"
 CHECK = "check"
 TEST = "test of the exercise"
 OUTPUT_NAMES = {"dq-explore": "figure", "dq-picture": "figure", "dq-table": "table"}
@@ -24,7 +25,7 @@ def fold_cells(cells: list[nodes.Element]) -> None:
     contents: list[nodes.Element] = []
     names: list[str] = []
     for cell in filter(is_folded, cells):
-        names.append(name_contents(cell))
+        names.append(name_contents(cell, is_first=cell is cells[0]))
         joins = joins_next_cell(cell)
         contents += take_contents(cell)
         if joins:
@@ -40,15 +41,27 @@ def is_folded(cell: nodes.Element) -> bool:
     return cell.get("hide_mode") in (INPUT, ALL) and bool(find_parts(cell, "source"))
 
 
-def name_contents(cell: nodes.Element) -> str:
+def name_contents(cell: nodes.Element, is_first: bool) -> str:
     if "tag_exercise-test" in cell["classes"]:
         return TEST
-    if cell["hide_mode"] == ALL:
-        return CHECK
-    if not find_parts(cell, "output"):
-        return CODE
+    if is_silent(cell):
+        return name_silent_contents(cell, is_first)
     shown = next((name for kind, name in OUTPUT_NAMES.items() if has_class(cell, kind)), "output")
     return f"{CODE} of the {shown}"
+
+
+def name_silent_contents(cell: nodes.Element, is_first: bool) -> str:
+    source = find_parts(cell, "source")[0].astext()
+    if is_first and "import " in source:
+        return SETUP
+    if "assert" in source or find_parts(cell, "output"):
+        return CHECK
+    return CODE
+
+
+def is_silent(cell: nodes.Element) -> bool:
+    """Whether a folded cell shows nothing but its link."""
+    return cell["hide_mode"] == ALL or not find_parts(cell, "output")
 
 
 def joins_next_cell(cell: nodes.Element) -> bool:
@@ -59,7 +72,7 @@ def joins_next_cell(cell: nodes.Element) -> bool:
         return False
     if cell["ids"] or find_html(cell):  # a link or a slide may lead to this cell
         return False
-    return cell["hide_mode"] == ALL or not find_parts(cell, "output")
+    return is_silent(cell)
 
 
 def take_contents(cell: nodes.Element) -> list[nodes.Element]:
@@ -73,7 +86,6 @@ def take_contents(cell: nodes.Element) -> list[nodes.Element]:
 
 
 def format_label(names: list[str]) -> str:
-    """Such as "Check and code of the figure". Plain "code" is implied by the code of an output."""
-    if names[-1].startswith(f"{CODE} of"):
-        names = [name for name in names if name != CODE]
-    return " and ".join(dict.fromkeys(names)).capitalize()
+    """Such as "Check and code of the figure". Plain "code" is named only if there is nothing else."""
+    specific = [name for name in dict.fromkeys(names) if name != CODE]
+    return " and ".join(specific or [CODE]).capitalize()
