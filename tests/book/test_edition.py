@@ -2,9 +2,11 @@
 
 import html
 import re
+from itertools import takewhile
 
 import nbformat
 import pytest
+from edition_outputs import WAITS
 
 from tests.conftest import ROOT
 from tests.support.book import CHAPTERS
@@ -13,7 +15,7 @@ pytestmark = pytest.mark.built
 
 HTML = ROOT / "_build" / "html"
 NAMES = [path.relative_to(ROOT).with_suffix("").as_posix() for path in CHAPTERS]
-RAW = re.compile(r"\{[\w:-]+\}`|:::|^\([\w-]+\)=$|\\(?:norm|inner|R|E)(?![a-zA-Z])", re.MULTILINE)
+RAW = re.compile(r"\{[\w:-]+\}`|:::|\{\.(?:no-)?slide\}|^\([\w-]+\)=$|\\(?:norm|inner|R|E)(?![a-zA-Z])", re.MULTILINE)
 ADDRESS = re.compile(r"\]\(([^()\s]+)\)")
 
 
@@ -79,5 +81,6 @@ def test_questions_do_not_tell_their_answers(edition):
     for cell in asking:
         assert cell.metadata["jupyter"]["source_hidden"]
         assert "Right." not in str(cell.outputs) and "dq-why" not in str(cell.outputs)
-        after = edition[1].cells[edition[1].cells.index(cell) + 1]
-        assert after.cell_type == "markdown" or not pages(nbformat.v4.new_notebook(cells=[after])), after.source
+        following = edition[1].cells[edition[1].cells.index(cell) + 1 :]
+        for after in takewhile(lambda other: other.cell_type == "code" and other not in asking, following):
+            assert after.outputs in ([], [WAITS]), after.source

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from .book import HTML, UNDO, chapters
+from .book import HTML, UNDO, UNVEIL, chapters
 
 pytestmark = pytest.mark.browser
 
@@ -38,6 +38,7 @@ def assert_shows(figure):
 
 
 def play(page):
+    page.evaluate(UNVEIL)
     figures = page.query_selector_all("figure.dq-explore")
     for figure in figures:
         figure.scroll_into_view_if_needed()
@@ -142,6 +143,7 @@ def test_choices_are_labelled_and_sliders_say_their_value(view):
 
 @hand
 def test_controls_fit_a_small_screen(view):
+    view.evaluate(UNVEIL)
     for figure in view.locator("figure.dq-explore").all():
         figure.scroll_into_view_if_needed()
         for slider in figure.locator(SLIDER).all():
@@ -150,6 +152,7 @@ def test_controls_fit_a_small_screen(view):
         for button in figure.locator("fieldset label, select").all():
             box = button.bounding_box()
             assert box["x"] >= 0 and box["x"] + box["width"] <= 360 and box["height"] >= 24
+    view.evaluate(UNDO)
 
 
 @pytest.mark.parametrize("path", one_of_each_part())

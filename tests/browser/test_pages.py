@@ -5,7 +5,7 @@ from urllib.parse import unquote, urldefrag, urljoin, urlsplit
 import plain_code
 import pytest
 
-from .book import HTML, PAGES, UNDO
+from .book import HTML, PAGES
 
 pytestmark = pytest.mark.browser
 
@@ -121,20 +121,6 @@ def test_nothing_overflows_a_small_screen(view):
         }).slice(0, 5).map(e => e.outerHTML.slice(0, 160))"""
     )
     assert width <= 360 and wide == []
-
-
-@hand
-def test_results_wait_for_the_readers_answer(view):
-    """Predict, then run: what answers a question is not shown before one has chosen, by keyboard as well."""
-    questions = view.locator(".cell:has(.dq-predict)")
-    for at in range(questions.count()):
-        question = questions.nth(at)
-        result = question.locator("xpath=following-sibling::div[div[contains(@class, 'cell_output')]][1]/div[last()]")
-        assert "cell_output" in result.get_attribute("class") and not result.is_visible()
-        assert "answer=" not in question.inner_text()
-        question.locator("input").first.press("Space")
-        assert result.is_visible()
-    view.evaluate(UNDO)
 
 
 def test_front_door_opens_the_introduction(visitor):

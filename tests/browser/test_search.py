@@ -4,6 +4,8 @@ import re
 
 import pytest
 
+from .book import HTML
+
 pytestmark = pytest.mark.browser
 
 
@@ -27,13 +29,18 @@ def test_search_finds_chapters(visitor, word):
         assert page.problems == []
 
 
-def test_search_opens_from_the_keyboard(visitor):
-    with visitor.page("book/intro.html") as page:
+@pytest.mark.parametrize("from_file", [False, True], ids=["served", "file"])
+def test_search_opens_from_the_keyboard_and_loads_its_index_only_then(visitor, from_file):
+    path = "book/intro.html"
+    with visitor.page((HTML / path).as_uri() if from_file else path) as page:
+        assert page.locator("script[src*='searchindex']").count() == 0
+        assert not any("searchindex" in url for url in page.loaded)
         page.keyboard.press("Control+k")
         page.wait_for_function("() => document.activeElement && document.activeElement.matches('input[type=search]')")
         page.keyboard.type("quantization")
         page.keyboard.press("Enter")
         page.wait_for_url("**/search.html?q=quantization")
+        page.wait_for_selector("#search-results ul.search li a[href*='differential-quantization']")
 
 
 @pytest.mark.parametrize(
