@@ -243,7 +243,8 @@ def test_the_textarea_covers_the_code_exactly(visitor, width):
         overflow = cell.editor.evaluate("e => [e.scrollWidth - e.clientWidth, e.scrollHeight - e.clientHeight]")
         assert overflow == [0, 0]
         assert page.evaluate("document.documentElement.scrollWidth") <= width
-        page.keyboard.type("a long line " * 6 + "\n")
+        page.keyboard.insert_text("a long line " * 6)
+        page.keyboard.type("x\n")
         assert cell.editor.evaluate("editor => editor.closest('pre').scrollLeft") == 0
 
 
