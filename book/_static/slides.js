@@ -15,7 +15,7 @@
   }
 
   function overflows(box) {
-    const parts = [box, ...box.querySelectorAll(".dq-columns > div, div.math, mjx-container[display], pre, .dq-table")];
+    const parts = [box, ...box.querySelectorAll(".dq-columns > div, div.math, mjx-container[display], pre, .dq-table, .pst-scrollable-table-container")];
     return box.scrollHeight > box.clientHeight + 1 || parts.some(part => part.scrollWidth > part.clientWidth + 2);
   }
 
@@ -35,7 +35,7 @@
   // A picture goes below its formulas if that allows a larger font than beside them.
   function fitStage(box) {
     const beside = shrink(box);
-    if (beside >= FONT - 4 || !box.matches("[data-kind=formulas] > :has(.dq-picture)")) return;
+    if (beside >= FONT - 4 || !box.matches("[data-kind=text] > :has(.dq-picture)")) return;
     box.classList.add("dq-rows");
     box.classList.toggle("dq-rows", shrink(box) > beside);
     shrink(box);

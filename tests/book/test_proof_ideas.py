@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from bs4 import BeautifulSoup
 from slides import ideas
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -64,3 +65,21 @@ def test_the_build_fails_unless_ideas_and_statements_match(tmp_path, written, co
         assert build.returncode == 0, build.stderr
         deck = (tmp_path / "out/slides/part/birds.html").read_text(encoding="utf8")
         assert "Count &lt;b&gt;them&lt;/b&gt;" in deck and r"\(n&lt;m\)" in deck
+
+
+def test_marks_reach_directives_and_displays(tmp_path):
+    lemma = "```{prf:lemma} Pigeons\n:label: pigeons\n\nTwo share a hole.\n```"
+    marked = ["{.no-slide}\n" + lemma, "{.no-slide}\n$$\nwren\n$$ (wren)", "{.slide}\n:::{note}\nDoves coo.\n:::"]
+    files = {
+        "conf.py": CONFIGURATION + 'myst_enable_extensions = ["attrs_block", "colon_fence", "dollarmath"]',
+        "_toc.yml": "parts: [{caption: Part, numbered: true, chapters: [{file: book/part/birds}]}]",
+        "index.md": "# Book\n\n```{toctree}\nbook/part/birds\n```",
+        "book/part/birds.md": "\n\n".join(["# Birds", "## Holes", *marked]),
+        ideas.FILE: "pigeons: Count.",
+    }
+    (tmp_path / "book" / "part").mkdir(parents=True)
+    for name, text in files.items():
+        (tmp_path / name).write_text(text, encoding="utf8")
+    subprocess.run([sys.executable, "-m", "sphinx", "-q", ".", "out"], cwd=tmp_path, check=True)
+    deck = BeautifulSoup((tmp_path / "out/slides/part/birds.html").read_text(encoding="utf8"), "html.parser")
+    assert [slide.text.split() for slide in deck.select(".dq-columns")] == [["Note", "Doves", "coo."]]

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 from bs4 import BeautifulSoup
-from slides import outline
+from slides import blocks, ideas, listings, outline, references
 
 from .book import HTML, PAGES
 
@@ -16,6 +16,9 @@ CHAPTERS = [page.removeprefix("book/") for page in PAGES if Path(page).parent.na
 SAMPLE = ["differential/differential-quantization.html", "precision/simq-plus.html"]
 DECKS = [pytest.param(name, marks=[] if name in SAMPLE else [pytest.mark.exhaustive]) for name in CHAPTERS]
 STATEMENTS = ".proof:is(.theorem, .lemma, .proposition, .corollary)"
+LEFT_OUT = ":is(#exercises, #notes-on-the-paper, #references) *"
+UNWANTED = f"{LEFT_OUT}, .no-slide, .tag_no-slide *"
+CITATION = re.compile(r"\(\d+\.\d+\)|(Theorem|Lemma|Proposition|Corollary|Definition|Algorithm|Figure|Table)\s+\d")
 
 # The current slide, after the answer to its question has been revealed.
 MEASURE = """async () => {
@@ -26,7 +29,7 @@ MEASURE = """async () => {
         for (let turn = 0; turn < 3; turn++) await new Promise(done => setTimeout(done));
     }
     await new Promise(requestAnimationFrame);
-    const parts = [box, ...box.querySelectorAll('div.math, mjx-container[display], pre, .dq-table')];
+    const parts = [box, ...box.querySelectorAll('div.math, mjx-container[display], pre, .dq-table, .pst-scrollable-table-container')];
     const frame = box.getBoundingClientRect();
     return {
         number: Reveal.getSlidePastCount(),
@@ -76,7 +79,19 @@ def parse(path):
 
 
 def read(tag):
-    return " ".join(tag.text.split())
+    return " ".join(tag.text.replace(" in the book", "").split())
+
+
+def plan(markup, **entries):
+    """The slides after the title, for a chapter with one section."""
+    page = BeautifulSoup(f"<section><h1>Birds</h1><section><h2>Flight</h2>{markup}</section></section>", "html.parser")
+    entries = {label: ideas.Entry(idea, "") for label, idea in entries.items()}
+    return outline.plan_lecture(blocks.flatten(page.section), entries)[1:]
+
+
+def write_cell(code, output="", tags="tag_from-scratch"):
+    shown = f'<div class="cell_output">{output}</div>' if output else ""
+    return f'<div class="cell {tags}"><div class="cell_input"><pre>{code}</pre></div>{shown}</div>'
 
 
 @pytest.mark.parametrize("name", DECKS)
@@ -103,13 +118,38 @@ def test_a_phone_shows_text_at_its_ordinary_size(visitor, name):
 def test_a_deck_has_whole_statements_with_ideas_and_its_prose_in_notes(name):
     deck, chapter = parse(HTML / "slides" / name), parse(HTML / "book" / name)
     boxes = f"{STATEMENTS}, .proof:is(.definition, .algorithm)"
-    assert [read(box) for box in deck.select(f".dq-slide :is({boxes})")] == [read(box) for box in chapter.select(boxes)]
-    assert len(deck.select(f"{STATEMENTS} + .dq-idea")) == len(chapter.select(STATEMENTS))
+    wanted = chapter.select(f":is({boxes}):not({UNWANTED})")
+    assert [read(box) for box in deck.select(f".dq-slide :is({boxes})")] == [read(box) for box in wanted]
+    assert len(deck.select(f"{STATEMENTS} + .dq-idea")) == len(chapter.select(f"{STATEMENTS}:not({UNWANTED})"))
     assert read(deck.select_one(".dq-slide > p")) == read(chapter.select_one("article .admonition > p:has(+ ul)"))
     assert read(deck.select(".dq-slide > h2")[-1]) == "Take-away" and not deck.select(".exercise, .solution")
     notes = " ".join(map(read, deck.select("aside.notes")))
-    prose = chapter.select("article section > :is(p, [id=proof]):not(#exercises *, #references *, .admonition *)")
+    prose = chapter.select(f"article section > :is(p, [id=proof]):not({LEFT_OUT}, .admonition *)")
     assert prose and [read(block) for block in prose if read(block) not in notes] == []
+
+
+@pytest.mark.parametrize("name", CHAPTERS)
+def test_a_slide_cites_only_what_the_deck_has_shown_or_points_to_the_book(name):
+    shown = set()
+    for slide in parse(HTML / "slides" / name).select(".dq-slide"):
+        shown |= {f"#{tag['id']}" for tag in slide.select("[id]")}
+        for link in slide.select("a[href]"):
+            if CITATION.match(link.text.strip()) and link["href"] not in shown:
+                assert link.text.endswith(" in the book") and link["href"].startswith("../../book/"), link
+
+
+@pytest.mark.parametrize("name", DECKS)
+def test_a_deck_has_the_marked_blocks_the_numbered_equations_and_the_code_from_scratch(name):
+    deck, chapter = parse(HTML / "slides" / name), parse(HTML / "book" / name)
+    shown = " ".join(map(read, deck.select(".dq-slide")))
+    wanted = chapter.select(f"article :is(.slide, section > div.math:has(.eqno)):not({UNWANTED}, .admonition *)")
+    assert [read(block) for block in wanted if read(block) not in shown] == []
+    assert not deck.select(".dq-slide .no-slide")
+    page = BeautifulSoup((HTML / "book" / name).read_text(encoding="utf8"), "html.parser")
+    code = page.select(f".tag_from-scratch:not(.tag_no-slide, :has(.cell_output), {LEFT_OUT}) pre")
+    lines = {line for cell in code for line in cell.text.splitlines() if line}
+    slides = BeautifulSoup((HTML / "slides" / name).read_text(encoding="utf8"), "html.parser")
+    assert lines <= {line for listing in slides.select(".dq-slide pre") for line in listing.text.splitlines()}
 
 
 @pytest.mark.parametrize("part", PARTS)
@@ -129,8 +169,72 @@ def test_a_picture_keeps_its_defining_formula():
 
 
 def test_the_standing_assumptions_are_on_a_slide():
-    items = parse(HTML / "slides" / "differential/differential-quantization.html").select(".dq-slide li")
+    items = parse(HTML / "slides" / "differential/differential-quantization.html").select(".dq-slide p:not(.proof *)")
     assert any("-strongly convex" in item.text for item in items)
+
+
+def test_an_example_by_hand_shares_a_slide_with_its_table():
+    deck = parse(HTML / "slides" / "differential/differential-quantization.html")
+    example = deck.select(".dq-slide")[1]
+    assert read(example.p).startswith("Minimise") and "exact step" in read(example.table)
+
+
+@pytest.mark.parametrize(
+    "block",
+    [
+        '<p class="{}">Wren</p>',
+        '<ul class="{}"><li>Wren</li></ul>',
+        '<div class="pst-scrollable-table-container"><table class="{}"><tr><td>Wren</td></tr></table></div>',
+        '<div class="math {}"><span class="eqno">(1.1)</span>Wren</div>',
+        '<div class="proof lemma {}" id="wren">Wren</div>',
+        '<div class="admonition {}">Wren</div>',
+        write_cell("Wren", tags="tag_from-scratch tag_{}"),
+        '<div class="cell tag_{}"><div class="cell_output">Wren</div></div>',
+    ],
+)
+def test_marks_add_and_remove_every_kind_of_block(block):
+    (slide,) = plan(block.format("slide"), wren="Count.")
+    assert "Wren" in slide.text and slide.priority == outline.Priority.ALWAYS
+    assert plan(block.format("no-slide"), wren="Count.") == []
+
+
+def test_a_pronoun_keeps_its_subject():
+    filler = "Many birds fly south. " * 30
+    display = '<div class="math">x</div>'
+    (cut,) = plan(f"<p>{filler}A wren is small. {'Its wings are short. ' * 25}Its mass is</p>{display}")
+    assert cut.text.startswith("<p>A wren is small. Its wings")
+    (joined,) = plan(f"<p>{filler}A wren is small.</p><p>Its mass is</p>{display}")
+    assert joined.text.startswith("<p>A wren is small.</p><p>Its mass is")
+
+
+def test_a_reference_leads_to_an_earlier_slide_or_names_the_book():
+    link = '<a class="reference internal" href="{}#mass">(1.1)</a>'
+    here = link.format("birds.html")
+    bodies = [here, '<div id="mass"></div>', here, link.format("fish.html")]
+    early, _, late, foreign = references.resolve_references(bodies, "birds.html")
+    assert early == here.replace("(1.1)", "(1.1) in the book")
+    assert late == link.format("")
+    assert foreign == link.format("fish.html").replace("(1.1)", "(1.1) in the book")
+
+
+def test_the_code_is_a_definition_its_first_run_and_what_a_later_run_needs():
+    cells = [
+        write_cell("def fly(x):\n    return x"),
+        write_cell("print(fly(1))", "one"),
+        write_cell("print(fly(2))", "two"),
+        write_cell("wind = 3\nprint(fly(wind))", "three"),
+        write_cell("def land():\n    return fly(wind)"),
+    ]
+    shown = "".join(slide.text for slide in plan("".join(cells)))
+    assert re.findall(r"def \w+|one|two|three", shown) == ["def fly", "one", "three", "def land"]
+
+
+def test_long_code_is_split_between_its_functions():
+    functions = [f"def {name}():" + "\n    pass\n\n    pass" * 5 for name in ("fly", "land")]
+    assert listings.split_code("\n\n\n".join(functions)) == functions
+    long = "\n".join(f"x = {number}" for number in range(60))
+    parts = listings.split_code(long)
+    assert "\n".join(parts) == long and len(parts) == 3
 
 
 def test_tags_add_and_remove_figures():
@@ -138,9 +242,7 @@ def test_tags_add_and_remove_figures():
     tags = {0: "tag_no-slide", 39: "tag_slide"}
     cell = '<div class="cell {}"><div class="cell_output"><figure class="dq-picture">{}</figure></div></div>'
     cells = "".join(cell.format(tags.get(number, ""), number) for number in range(40))
-    page = BeautifulSoup(f"<section><h1>Birds</h1><section><h2>Photos</h2>{cells}</section></section>", "html.parser")
-    slides = outline.plan_lecture(outline.flatten(page.section), {})
-    assert [int(re.search(r"\d+", slide.figures[0])[0]) for slide in slides[1:]] == [*range(1, 25), 39]
+    assert [int(re.search(r"\d+", slide.figures[0])[0]) for slide in plan(cells)] == [*range(1, 25), 39]
 
 
 def test_a_proof_is_in_the_notes_of_its_theorem():

@@ -1,7 +1,8 @@
 """A deck of slides for each chapter, made from its built page, and an index of the decks for each part.
 
-`outline` chooses what gets a slide, `ideas` adds the idea of each proof, `notes` adds the prose, and `pages` writes
-the HTML. reveal.js comes with the wheel of sphinx-revealjs, so the decks load nothing from other hosts.
+`blocks` lists the parts of a page, and `outline` chooses which get a slide, with `prose` for text and `listings` for code.
+`ideas` adds the idea of each proof, `notes` adds the speaker's notes, and `pages` writes the HTML, whose links
+`references` resolves. reveal.js comes with the wheel of sphinx-revealjs, so the decks load nothing from other hosts.
 """
 
 from __future__ import annotations
@@ -13,7 +14,8 @@ from pathlib import Path
 import yaml
 from sphinx.application import Sphinx
 
-from . import ideas, notes, outline, pages
+from . import ideas, marks, notes, outline, pages
+from .blocks import STATEMENTS, flatten
 
 REVEAL = ["dist/reveal.js", "dist/reveal.css", "plugin/notes/notes.js", "LICENSE"]
 
@@ -26,13 +28,13 @@ def write_slides(source: Path, out: Path) -> None:
         for part in toc["parts"]
         if part.get("numbered")
     }
-    statements = [tag for part in parts.values() for one in part for tag in one.article.select(outline.STATEMENTS)]
+    statements = [tag for part in parts.values() for one in part for tag in one.article.select(STATEMENTS)]
     entries = ideas.load_ideas(source / ideas.FILE, [str(tag["id"]) for tag in statements])
     copy_reveal(out / "_static" / "reveal")
     for caption, chapters in parts.items():
         lengths = []
         for chapter in chapters:
-            blocks = outline.flatten(chapter.article.select("section")[0])
+            blocks = flatten(chapter.article.select("section")[0])
             slides = outline.plan_lecture(blocks, entries)
             notes.add_notes(slides, blocks)
             save(out / chapter.deck, pages.render_deck(chapter, slides, caption))
@@ -60,4 +62,5 @@ def finish_build(app: Sphinx, exception: Exception | None) -> None:
 
 
 def setup(app: Sphinx) -> None:
+    marks.extend_renderer()
     app.connect("build-finished", finish_build)

@@ -3,23 +3,27 @@
 from __future__ import annotations
 
 import html
+import re
 
 from bs4 import Tag
 
-from .outline import DEFINITIONS, FIGURES, HEADINGS, STATEMENTS, Slide
+from .blocks import DEFINITIONS, HEADINGS, POINTS, STATEMENTS
+from .slide import Slide
+
+ANCHOR = re.compile(r' id="equation-[^"]*"')  # links lead to the equation on its slide, not to a copy in the notes
 
 
 def add_notes(slides: list[Slide], blocks: list[Tag]) -> None:
     """Give each paragraph, list, display and proof to the slide that it belongs to."""
     statements = {slide.label: slide for slide in slides if slide.label}
-    shown = {slide.first for slide in slides if slide.kind in ("points", "take-away")}
+    shown = {index for slide in slides for index in range(slide.first, slide.last + 1)}
     for index, block in enumerate(blocks[1:], 1):
-        if index in shown or block.css.match(f".cell, {FIGURES}, {DEFINITIONS}, {STATEMENTS}"):
+        if block.css.match(".cell") or (index in shown and block.css.match(f"{POINTS}, {DEFINITIONS}, {STATEMENTS}")):
             continue
         owners = [statements[label] for label in find_proved(block) if label in statements]
         for slide in owners or [find_owner(slides, blocks, index)]:
             if block.name not in HEADINGS:
-                slide.notes.append(str(block))
+                slide.notes.append(ANCHOR.sub("", str(block)))
             elif block.text.strip() != slide.title:
                 slide.notes.append(f"<p><strong>{html.escape(block.text)}</strong></p>")
 
@@ -47,5 +51,5 @@ def find_owner(slides: list[Slide], blocks: list[Tag], index: int) -> Slide:
         return before
     opens = blocks[before.first].parent is not section
     is_last = after.first == index + 1 and blocks[index].name == "p"
-    introduces = is_last and (index > before.last + 1 or after.kind in ("formulas", "picture", "control"))
+    introduces = is_last and (index > before.last + 1 or after.kind in ("text", "picture", "control", "listing"))
     return after if opens or introduces else before

@@ -10,7 +10,8 @@ from urllib.parse import urljoin, urlsplit
 
 from bs4 import BeautifulSoup, Tag
 
-from .outline import Slide
+from .references import resolve_references
+from .slide import Slide
 
 PAGE = """<!DOCTYPE html>
 <html lang="en">
@@ -37,6 +38,7 @@ DECK = """<div class="reveal"><main class="slides bd-article">
 <script src="../../_static/reveal/reveal.js"></script>
 <script src="../../_static/reveal/notes.js"></script>
 <script src="../../_static/slides.js"></script>"""
+SHOWN_CODE = ".cell > .cell_input, .tag_slide .cell_input"
 KEYS = "Arrow keys: next and previous slide. S: speaker's view with notes. Esc: overview."
 
 
@@ -61,7 +63,7 @@ class Chapter:
 
 
 def read_chapter(out: Path, file: str) -> Chapter:
-    """Parse a page, except for the drawings, scripts and code of its article, which would take the parser minutes."""
+    """Parse a page, except for its drawings, scripts, printed output and folded code, which would take minutes."""
     text = (out / f"{file}.html").read_text(encoding="utf8")
     verbatim: list[str] = []
 
@@ -72,6 +74,10 @@ def read_chapter(out: Path, file: str) -> Chapter:
     body = text[text.index("<article") : text.rindex("</article>")]
     body = re.sub(r"<(script|svg|pre)\b.*?</\1>", set_aside, body, flags=re.DOTALL)
     page = BeautifulSoup(text[: text.index("</head>")] + "</head>" + body, "html.parser")
+    for code in page.select(f":is({SHOWN_CODE}) [data-verbatim]"):
+        code.replace_with(BeautifulSoup(verbatim[int(str(code["data-verbatim"]))], "html.parser"))
+    for table in page.select(".tag_slide .cell_output details:has(table):not(.dq-explore *)"):
+        table["open"] = ""
     for tag in page.select("[href], [src]"):
         resolve_address(tag, f"{file}.html")
     for link in page.select(".headerlink"):
@@ -104,7 +110,7 @@ def render_deck(chapter: Chapter, slides: list[Slide], part: str) -> str:
         f'<a href="../../{chapter.file}.html">Read the chapter</a> · '
         f'<a href="../../{chapter.index}">{html.escape(part)}: all decks</a></p>'
     )
-    bodies = [opening, *map(render_body, slides[1:])]
+    bodies = resolve_references([opening, *map(render_body, slides[1:])], f"../../{chapter.file}.html")
     sections = "\n".join(map(render_section, slides, bodies))
     sections = re.sub(
         r'<i data-lines="\d+" data-verbatim="(\d+)"></i>', lambda found: chapter.verbatim[int(found[1])], sections

@@ -1,4 +1,7 @@
-"""The sentences of a paragraph that a slide needs: those that introduce a formula, or ask a question."""
+"""Passages: the paragraphs, displays, lists and tables that belong together on a slide.
+
+A paragraph is cut only at its start or its end, and never starts at a sentence that refers to the one before.
+"""
 
 from __future__ import annotations
 
@@ -6,26 +9,21 @@ import re
 
 from bs4 import BeautifulSoup, Tag
 
+from .blocks import DISPLAYS, POINTS, is_excluded, is_marked
+from .slide import MAX_LINES, Slide, count_words, estimate_lines
+
+MAX_LEAD_WORDS = 90  # of an unmarked paragraph that leads to a formula, list or statement
 SENTENCE_END = re.compile(r"(?<=[.?!])(?<!\bal\.)(?<!\bi\.e\.)(?<!\be\.g\.)\s+(?![a-z\s])")
-DEFINING = re.compile(r"(Let|Assume|Suppose|Write|We write|Take|Draw|Consider|Fix)\b")
-RUN_IN = re.compile(r"<strong>[^<]*\.</strong>")
-REFERS_BACK = re.compile(r"^(So|Then|Hence|Thus|That|This|These|Both|It|Its|They|Their)\b|\b(it|its|this|them)\b")
+DEFINING = re.compile(r"(Let|Assume|Suppose|Write|We write|Call|Take|Draw|Consider|Fix)\b")
+OPENS_WITH_PRONOUN = re.compile(r"(It|Its|They|Their|This|That|These|Those)\b(?! chapter)")
+REFERS_BACK = re.compile(
+    r"^([a-z]|(So|Then|Hence|Thus|But|And|That|Both|Otherwise|Instead)\b)"
+    r"|\b(?i:its?|this|these|those|they|their|them|such|also|too|therefore|then)\b"
+)
 
 
-def extract_text(markup: str) -> str:
-    return BeautifulSoup(markup, "html.parser").get_text().strip()
-
-
-def estimate_lines(markup: str) -> float:
-    """Roughly how many lines of a slide some blocks fill."""
-    blocks = BeautifulSoup(markup, "html.parser")
-    rows = sum(2 + display.text.count("\\\\") for display in blocks.select("div.math"))
-    return rows + sum(0.7 + count_words(paragraph) / 12 for paragraph in blocks.select("p"))
-
-
-def count_words(tag: Tag) -> int:
-    """The length of a block, in which a formula counts as one word."""
-    return len(re.sub(r"\\\(.*?\\\)|\\\[.*?\\\]", "x", tag.get_text(" "), flags=re.DOTALL).split())
+def parse(markup: str) -> BeautifulSoup:
+    return BeautifulSoup(markup, "html.parser")
 
 
 def split_sentences(paragraph: Tag) -> list[str]:
@@ -43,28 +41,85 @@ def split_sentences(paragraph: Tag) -> list[str]:
     return [sentence.strip() for sentence in sentences if sentence.strip()]
 
 
-def shorten(paragraph: Tag, follows_formula: bool, leads_to_formula: bool) -> str:
-    """A paragraph next to a display, cut to the sentences that the display is part of and those that define symbols."""
+def list_endings(paragraph: Tag) -> list[str]:
+    """The paragraph and those of its endings that can stand alone, longest first."""
     sentences = split_sentences(paragraph)
-    texts = [extract_text(sentence) for sentence in sentences]
-    chosen = {0} if follows_formula and "".join(texts)[:1].islower() else set()
-    if leads_to_formula:
-        chosen |= {at for at, text in enumerate(texts) if DEFINING.match(text) or "<strong>" in sentences[at]}
-        chosen |= set(range(len(texts))[-1:])
-        chosen |= {at - 1 for at in chosen if at and REFERS_BACK.search(texts[at])}
-    return f"<p>{' '.join(sentences[at] for at in sorted(chosen))}</p>" if chosen else ""
+    starts = [at for at in range(1, len(sentences)) if not REFERS_BACK.search(parse(sentences[at]).text)]
+    return [str(paragraph), *(f"<p>{' '.join(sentences[at:])}</p>" for at in starts)]
 
 
-def list_sentences(paragraph: Tag, leads_to_formula: bool) -> str:
-    """A paragraph as a list of its sentences. The one that leads to a display stays outside the list."""
-    sentences = split_sentences(paragraph)
-    lead = f"<p>{sentences.pop()}</p>" if leads_to_formula else ""
-    items = "".join(f"<li><p>{sentence}</p></li>" for sentence in sentences if not RUN_IN.fullmatch(sentence))
-    return f"<ul>{items}</ul>{lead}" if items else lead
+def is_free_paragraph(blocks: list[Tag], index: int, free: int) -> bool:
+    """Whether a block is a paragraph that a slide may take. The blocks before `free` are on earlier slides."""
+    return index >= free and blocks[index].name == "p" and not is_excluded(blocks[index])
 
 
-def find_prompt(paragraph: Tag) -> str:
-    """What the paragraph before a control asks, or else its first sentence."""
-    sentences = [one for one in split_sentences(paragraph) if not RUN_IN.fullmatch(one)]
-    questions = [sentence for sentence in sentences if extract_text(sentence).endswith("?")]
-    return f'<p class="dq-prompt">{" ".join(questions or sentences[:1])}</p>'
+def quote_paragraph(blocks: list[Tag], index: int, free: int) -> str:
+    """A paragraph that a slide needs. If it opens with a pronoun, the end of the paragraph before comes with it."""
+    paragraph = blocks[index]
+    endings = list_endings(paragraph)
+    fitting = [text for text in endings if is_marked(paragraph) or count_words(parse(text)) <= MAX_LEAD_WORDS]
+    text = fitting[0] if fitting else endings[-1]
+    while OPENS_WITH_PRONOUN.match(parse(text).text) and is_free_paragraph(blocks, index - 1, free):
+        index -= 1
+        text = list_endings(blocks[index])[-1] + text
+    return text
+
+
+def find_prompt(blocks: list[Tag], index: int, free: int, max_words: int) -> str:
+    """As much of the paragraph before a cell as fits and can stand alone, which may be nothing."""
+    if not is_free_paragraph(blocks, index - 1, free):
+        return ""
+    for text in list_endings(blocks[index - 1]):
+        ending = parse(text)
+        if count_words(ending) <= max_words and not OPENS_WITH_PRONOUN.match(ending.text):
+            return text
+    return ""
+
+
+def introduces_symbols(paragraph: Tag) -> bool:
+    """Whether a paragraph has formulas, and defines something or opens its section."""
+    if not paragraph.select_one(".math"):
+        return False
+    opens_section = not paragraph.find_previous_sibling(["p", "div", "ul", "ol"])
+    defines = any(DEFINING.match(parse(sentence).text) for sentence in split_sentences(paragraph))
+    return opens_section or defines or bool(paragraph.select_one("em, strong"))
+
+
+def propose_passage(blocks: list[Tag], first: int, free: int) -> Slide:
+    """A paragraph with the display, list or table after it, and the rest of the sentence that a display is part of."""
+    slide = Slide("text", first, first, str(blocks[first]))
+    if blocks[first].name == "p":
+        slide.text = quote_paragraph(blocks, first, free)
+        if matches(blocks, first + 1, f"{DISPLAYS}, {POINTS}"):
+            slide.last += 1
+            slide.text += str(blocks[slide.last])
+    elif is_free_paragraph(blocks, first - 1, free):
+        slide.text = quote_paragraph(blocks, first - 1, free) + slide.text
+    finish_sentence(slide, blocks)
+    return slide
+
+
+def finish_sentence(slide: Slide, blocks: list[Tag]) -> None:
+    """Add the words after a display, such as "where ...", and the displays that they lead to."""
+    while blocks[slide.last].css.match(DISPLAYS) and matches(blocks, slide.last + 1, "p"):
+        paragraph = blocks[slide.last + 1]
+        if not paragraph.text[:1].islower():
+            return
+        sentences = split_sentences(paragraph)
+        if matches(blocks, slide.last + 2, DISPLAYS):
+            longer = f"{slide.text}{paragraph}{blocks[slide.last + 2]}"
+            if len(sentences) == 1 or estimate_lines(longer) <= MAX_LINES:
+                slide.text = longer
+                slide.last += 2
+                continue
+        if is_marked(paragraph) or len(sentences) == 1:
+            slide.text += str(paragraph)
+            slide.last += 1
+        else:
+            slide.text += f"<p>{sentences[0]}</p>"
+        return
+
+
+def matches(blocks: list[Tag], index: int, selector: str) -> bool:
+    """Whether there is a block at `index` that is of this kind and may be shown."""
+    return index < len(blocks) and blocks[index].css.match(selector) and not is_excluded(blocks[index])
