@@ -201,7 +201,7 @@ def fit_together(previous: Slide, slide: Slide) -> bool:
     is_adjacent = slide.first == previous.last + 1
     match previous.kind, slide.kind:
         case (("text" | "definition"), ("text" | "definition" | "statement")):
-            return lines <= MAX_LINES and "dq-setting" not in slide.text
+            return lines <= MAX_LINES
         case "statement", "text":
             return lines <= MAX_LINES and is_adjacent
         case "text", "picture":

@@ -9,7 +9,7 @@ from enum import IntEnum
 from bs4 import BeautifulSoup, Tag
 
 # A slide with this many lines has a font of about 26 px. `_static/slides.js` shrinks a fuller one.
-MAX_LINES = 17
+MAX_LINES = 19
 WORDS_PER_LINE = 14
 PARAGRAPH_GAP = 0.7
 DISPLAY_LINES = 2
