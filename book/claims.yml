@@ -188,7 +188,7 @@
 - {id: "lin:thm-B.2", paper: lin, kind: Theorem, number: "B.2", title: "DQ-AGD at every step, (124)",
    chapter: differential/momentum, function: dqlab.theory.lin.dq_agd_y_distance,
    test: "tests/papers/lin/test_claims_momentum.py::test_theorem_B_2_convergence_of_dq_agd", verdict: holds with a correction,
-   note: "Where ρ_n 2^-R <= 1 (Errata B7). It is about ŷ_t; the sequence x̂_t of (1) obeys ‖x̂_t - x*‖ <= r_t / L, by (99) and (107)."}
+   note: "Where ρ_n 2^-R <= 1 (Errata B7). It is about the paper's ŷ_t, the book's x̂_t. The look-ahead point, the paper's x̂_t of (1) and the book's ŷ_t, is within r_t / L of x*, by (99) and (107)."}
 - {id: "lin:thm-B.3", paper: lin, kind: Theorem, number: "B.3", title: "DQ-HB at every step, (131) and (153)",
    chapter: differential/momentum, function: dqlab.theory.lin.dq_hb_distance,
    test: "tests/papers/lin/test_claims_momentum.py::test_theorem_B_3_convergence_of_dq_hb", verdict: holds with a correction,
