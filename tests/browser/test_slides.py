@@ -176,7 +176,7 @@ def test_the_standing_assumptions_are_on_a_slide():
 def test_an_example_by_hand_shares_a_slide_with_its_table():
     deck = parse(HTML / "slides" / "differential/differential-quantization.html")
     example = deck.select(".dq-slide")[1]
-    assert read(example.p).startswith("Minimise") and "exact step" in read(example.table)
+    assert "rounds each step to a multiple of 5" in read(example) and "exact step" in read(example.table)
 
 
 @pytest.mark.parametrize(
@@ -235,6 +235,12 @@ def test_long_code_is_split_between_its_functions():
     long = "\n".join(f"x = {number}" for number in range(60))
     parts = listings.split_code(long)
     assert "\n".join(parts) == long and len(parts) == 3
+
+
+def test_a_call_stays_with_its_long_output():
+    code = "def fly():" + "\n    pass" * 18 + "\n\n\nfly()"
+    definition, run = plan(write_cell(code, '<div class="highlight"><i data-lines="12"></i></div>'))
+    assert "def fly" in definition.text and "<pre>fly()</pre>" in run.text and "cell_output" in run.text
 
 
 def test_tags_add_and_remove_figures():

@@ -12,8 +12,10 @@ from .slide import CODE_LINE, Slide, estimate_lines
 
 MAX_CODE_LINES = 24
 MAX_LISTING_LINES = CODE_LINE * (MAX_CODE_LINES + 2)  # in lines of text, with the prompt and the output
+MAX_RUN_LINES = 25  # a smaller font is better than an output without its code
+AFTER_DEFINITION = "\n\n\n"
 MAX_PROMPT_WORDS = 60
-LISTING = '<div class="highlight dq-listing"><pre>{}</pre></div>'
+LISTING = '<div class="highlight"><pre>{}</pre></div>'
 
 
 def choose_cells(blocks: list[Tag]) -> set[int]:
@@ -65,20 +67,23 @@ def propose_listings(blocks: list[Tag], index: int, free: int) -> list[Slide]:
     """The code of a cell with what it prints, and with the paragraph before it if there is room."""
     cell = blocks[index]
     code = find_code(cell)
-    pages = [LISTING.format(part) for part in split_code(code.decode_contents())] if code else []
+    parts = split_code(code.decode_contents()) if code else []
     output = find_output(cell)
-    if output and not output.select_one(FIGURES):
-        if pages and estimate_lines(f"{pages[-1]}{output}") <= MAX_LISTING_LINES:
-            pages[-1] += str(output)
-        else:
-            pages.append(str(output))
+    printed = str(output) if output and not output.select_one(FIGURES) else ""
+    if parts and printed and estimate_lines(LISTING.format(parts[-1]) + printed) > MAX_RUN_LINES:
+        parts[-1:] = parts[-1].rsplit(AFTER_DEFINITION, 1)  # the call stays with its output
+    pages = [LISTING.format(part) for part in parts]
+    if pages and estimate_lines(pages[-1] + printed) <= MAX_RUN_LINES:
+        pages[-1] += printed
+    elif printed:
+        pages.append(printed)
     prompt = find_prompt(blocks, index, free, MAX_PROMPT_WORDS)
     if pages and estimate_lines(prompt + pages[0]) <= MAX_LISTING_LINES:
         pages[0] = prompt + pages[0]
     return [Slide("listing", index, index, page) for page in pages]
 
 
-def split_code(markup: str, separators: tuple[str, ...] = ("\n\n\n", "\n\n", "\n")) -> list[str]:
+def split_code(markup: str, separators: tuple[str, ...] = (AFTER_DEFINITION, "\n\n", "\n")) -> list[str]:
     """Split highlighted code between definitions, else at blank lines, else anywhere. No element spans two lines."""
     markup = markup.strip("\n")
     if markup.count("\n") < MAX_CODE_LINES:
