@@ -75,7 +75,7 @@ def test_filling_the_workspace(command, tmp_path):
     checkout.link_environment()
     checkout.environment["PATH"] = f"{checkout / '.venv' / 'bin'}{os.pathsep}{checkout.environment['PATH']}"
     checkout.run(command)
-    assert "**Theorem 11.1 (" in (checkout / "notebooks/precision/simq.ipynb").read_text(encoding="utf8")
+    assert "**Theorem 12.1 (" in (checkout / "notebooks/precision/simq.ipynb").read_text(encoding="utf8")
 
 
 @runs("make lab", ".venv/bin/jupyter lab notebooks", "jupyter lab notebooks", ".venv/bin/jupyter lab book")

@@ -81,7 +81,7 @@ def test_an_assignment_keeps_its_cells_when_a_role_is_resolved(sources):
     cell = nbformat.v4.new_markdown_cell("By {prf:ref}`may-simq-theorem-4-1`,\n$$x$$", id="q1", metadata={"a": 1})
     copy = Copy(sources, "coursework/task.ipynb", sources.chapters)
     content = copy.convert_assignment(nbformat.writes(nbformat.v4.new_notebook(cells=[cell])).encode())
-    link = "[Theorem 11.1](../precision/simq.ipynb#cell-id=label-may-simq-theorem-4-1)"
+    link = "[Theorem 12.1](../precision/simq.ipynb#cell-id=label-may-simq-theorem-4-1)"
     assert nbformat.reads(content.decode(), as_version=4).cells == [cell | {"source": f"By {link},\n$$x$$"}]
 
 

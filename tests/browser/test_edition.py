@@ -170,7 +170,7 @@ def test_answers_and_solutions_wait_when_all_cells_have_run(lab):
 @pytest.mark.parametrize(
     ("start", "link", "file", "shown"),
     [
-        ("precision/simq", "Theorem 10.2", "precision/oracles.ipynb", "Oracles and ℓp geometry"),
+        ("precision/simq", "Theorem 11.2", "precision/oracles.ipynb", "Oracles and ℓp geometry"),
         ("coursework/warm-up", "student guide", "coursework/student-guide.md", "For students"),
     ],
 )

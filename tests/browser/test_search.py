@@ -47,7 +47,7 @@ def test_search_opens_from_the_keyboard_and_loads_its_index_only_then(visitor, f
     ("query", "chapter"),
     [
         ("SimQ+", "simq-plus"),
-        ("Theorem 12.1", "simq-plus"),
+        ("Theorem 13.1", "simq-plus"),
         ("Guarantees of SimQ", "simq"),
         ("waterfilling", "many-workers"),
     ],

@@ -76,7 +76,7 @@ def test_an_installed_package_has_the_chapters(wheel, tmp_path):
         p.relative_to(tmp_path / "chapters").as_posix() for p in (tmp_path / "chapters").rglob("*.ipynb")
     ) == sorted(chapters)
     simq = (tmp_path / "chapters" / "precision" / "simq.ipynb").read_text("utf8")
-    assert "**Theorem 11.1 (" in simq and "One message of 8 bits" in simq and "}`" not in simq
+    assert "**Theorem 12.1 (" in simq and "One message of 8 bits" in simq and "}`" not in simq
 
 
 @pytest.mark.parametrize(
