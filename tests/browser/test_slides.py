@@ -296,6 +296,13 @@ def test_a_result_waits_for_an_answer_and_the_arrow_works_after_the_click(visito
         assert page.evaluate("Reveal.getSlidePastCount()") == number + 1
 
 
+def test_a_cited_equation_is_one_click_away(visitor):
+    with open_deck(visitor, "differential/differential-quantization.html") as page:
+        go_to(page, "#lin-dq-own-norm").locator(".dq-slide a[href='#equation-lin-dq-eq-ranges']").first.click()
+        page.locator("section.present #equation-lin-dq-eq-ranges").wait_for()
+        assert page.url.startswith((HTML / "slides").as_uri())
+
+
 def test_a_deck_prints_one_slide_per_page(visitor):
     with open_deck(visitor, "differential/differential-quantization.html", query="?print-pdf") as page:
         wait(page)

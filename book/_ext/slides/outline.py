@@ -180,7 +180,8 @@ def join_short(slides: list[Slide], blocks: list[Tag]) -> list[Slide]:
     joined = slides[:1]
     for slide in slides[1:]:
         previous = joined[-1]
-        is_near = slide.first - previous.last <= NEAR and blocks[slide.first].parent is blocks[previous.first].parent
+        reach = NEAR + 1 if slide.kind == "picture" else NEAR  # a picture often follows the discussion of its formula
+        is_near = slide.first - previous.last <= reach and blocks[slide.first].parent is blocks[previous.first].parent
         if not is_near or not fit_together(previous, slide):
             joined.append(slide)
             continue
