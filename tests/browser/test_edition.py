@@ -106,18 +106,19 @@ def lab(tmp_path_factory):
 def test_a_chapter_reads_like_the_page_before_anything_is_run(lab):
     page = lab.open("differential/quantizers")
     notebook = page.locator(".jp-Notebook")
-    notebook.locator("strong", has_text="Definition 2.1").first.wait_for(timeout=90_000)
+    notebook.locator("h1", has_text="Quantizers").first.wait_for(timeout=90_000)
     figure = notebook.locator(".jp-OutputArea img").first
     figure.scroll_into_view_if_needed()
     assert figure.evaluate("image => image.decode().then(() => image.naturalWidth)") > 100
     seen, end = set(), time.monotonic() + 240
-    while not any("Take-away" in cell for cell in seen) and time.monotonic() < end:
+    while not any(cell.startswith("References") for cell in seen) and time.monotonic() < end:
         # JupyterLab draws the cells that are near.
         seen.update(notebook.locator(".jp-MarkdownCell").all_inner_texts())
         notebook.locator(".jp-WindowedPanel-outer").evaluate("panel => panel.scrollBy(0, 1200)")
         page.wait_for_timeout(50)
     words = re.sub(r"\S+\.html#\S+", "", "\n".join(seen))  # a cell may be seen before its links are drawn
-    assert "Take-away" in words and "Exercise 2.1" in words
+    for part in ("Definition 2.1", "Exercise 2.1", "Take-away", "Notes on the paper", "References"):
+        assert part in words
     assert re.findall(r"\{[\w:]+\}`|:::|quantizers_\w+|lin-quantizers-\S+", words) == []
     assert page.problems == []
 
