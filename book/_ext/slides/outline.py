@@ -113,9 +113,9 @@ def propose_statement(block: Tag, index: int, entry: Entry) -> Slide:
 
 
 def propose_prediction(blocks: list[Tag], index: int, from_scratch: set[int]) -> Slide:
-    """A question, and the output of the next cell, which the slide reveals after an answer."""
+    """A question, and the output of the next cell, which an answer reveals. A control needs a slide of its own."""
     slide = Slide("prediction", index, index, str(blocks[index].select_one(".dq-predict")))
-    if prose.matches(blocks, index + 1, ".cell:not(:has(.dq-predict))") and index + 1 not in from_scratch:
+    if prose.matches(blocks, index + 1, ".cell:not(:has(.dq-predict, .dq-explore))") and index + 1 not in from_scratch:
         if output := find_output(blocks[index + 1]):
             slide.text += f'<div class="dq-result">{output}</div>'
             slide.last += 1
@@ -154,6 +154,7 @@ def rank_slides(slides: list[Slide], blocks: list[Tag]) -> None:
     """Prefer the first control, prediction and picture of the chapter, then those of each section."""
     in_chapter: Counter[str] = Counter()
     in_topic: Counter[tuple[str, str]] = Counter()
+    answered = []  # a question and the control that answers it are shown together
     for slide, following in zip(slides, [*slides[1:], slides[-1]], strict=True):
         topic = read_topic(blocks[slide.first])
         in_chapter[slide.kind] += 1
@@ -164,6 +165,10 @@ def rank_slides(slides: list[Slide], blocks: list[Tag]) -> None:
             slide.priority = rank_passage(slide, following, blocks)
         elif slide.kind in VISUAL and in_chapter[slide.kind] > 1:
             slide.priority = Priority.HIGH if in_topic[slide.kind, topic] == 1 else Priority.LOW
+        if (slide.kind, following.kind, following.first) == ("prediction", "control", slide.last + 1):
+            answered.append((slide, following))
+    for question, result in answered:
+        question.priority = result.priority = min(question.priority, result.priority)
 
 
 def rank_passage(slide: Slide, following: Slide, blocks: list[Tag]) -> Priority:
