@@ -142,7 +142,8 @@ def test_pages_are_built_without_warnings_or_scripts_and_get_the_scripts_later(r
         warnings = io.StringIO()
         with docutils_namespace():
             Sphinx(source, source, site, tmp_path / "doctrees", "html", status=None, warning=warnings).build()
-        assert warnings.getvalue() == ""
+        # Sphinx's own directives are registered already if another test of this process has built pages.
+        assert [line for line in warnings.getvalue().splitlines() if "is already registered" not in line] == []
         return (site / "index.html").read_text(encoding="utf8")
 
     registry.npm.unlink()

@@ -38,7 +38,8 @@ def planted(tmp_path_factory):
 @pytest.mark.built
 def test_the_built_book_shows_no_solution(known):
     assert (HTML / "index.html").is_file(), "build the book first: make book"
-    assert leaks.hits(HTML, known) == []
+    # Pyodide's files are pinned by digest, and Python's own library shares names such as FORMAT_RAW with a solution.
+    assert [hit for hit in leaks.hits(HTML, known) if not hit[0].startswith("_static/python/")] == []
 
 
 def test_every_master_has_something_to_hide(known):

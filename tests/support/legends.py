@@ -10,6 +10,8 @@ from xml.etree.ElementTree import Element
 NUMBER = re.compile(r"-?(?:\d+\.?\d*|\.\d+)")
 FRAMES = re.compile(r'<script type="application/json">(\{"texts".*?)</script>', re.DOTALL)
 FIGURE = re.compile(r'<svg [^>]*role="img".*?</svg>', re.DOTALL)
+# `dqlab.lessons.plot` draws whatever the reader types, so its colours follow the order of the curves, not their names.
+LESSON_PLOT = 'aria-label="Line plot'
 TEXT_COLOUR = "currentColor"
 AXIS_WIDTH = "0.8"  # of ticks and spines, which may stand beside an annotation
 BASELINE = 4.2  # points from the middle of a line of text down to its baseline
@@ -37,7 +39,8 @@ def read_figures(html: str) -> list[list[Label]]:
     bodies = [FRAMES.sub("", html)]
     for data in map(json.loads, FRAMES.findall(html)):
         bodies += ["".join(data["parts"][index] for index in parts) for _, parts in data["frames"].values()]
-    return [read_labels(svg) for body in bodies for svg in FIGURE.findall(body)]
+    figures = [svg for body in bodies for svg in FIGURE.findall(body)]
+    return [read_labels(svg) for svg in figures if LESSON_PLOT not in svg]
 
 
 def read_labels(svg: str) -> list[Label]:
