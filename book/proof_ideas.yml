@@ -566,6 +566,9 @@ xu-regret-4-3: >-
   $\frac12D_\infty^2\operatorname{tr}H_T$.
 
 # Text classification
+xu-text-lists: >-
+  Count the bits of each entry. The ternary quantizer sends coordinate $i$ with the probability
+  $|g_i|/\norm g_\infty$; add these probabilities.
 xu-text-rule: >-
   The zeros lower the mean magnitude until every nonzero entry passes the threshold. The scale is then the mean
   magnitude of the nonzeros; expand the squared error.
@@ -579,7 +582,7 @@ xu-text-savings: >-
 # Convolutional networks
 xu-nets-theorem-scale: >-
   The positive part and pooling commute with a positive factor, and the next normalisation cancels it. Differentiate
-  $f(\alpha u)=f(u)$ in $u$, and in $\alpha$.
+  $f(\alpha w)=f(w)$ in $w$, and in $\alpha$.
 xu-nets-corollary-no-minimum: >-
   Shrinking the layer leaves the loss unchanged and strictly reduces the penalty.
 xu-nets-theorem-product: >-
