@@ -255,7 +255,7 @@ may-simqplus-theorem-rate: >-
 may-simqplus-systematic:
   setting: >-
     Space $k$ points $B_1/k$ apart on $[0,B_1)$, with one uniform offset, and count those in consecutive intervals of
-    lengths $|y_i|$.
+    lengths $|g_i|$.
   idea: >-
     An interval contains its expected number of points, rounded up or down. So each count is unbiased and has variance
     at most $\frac14$.
@@ -281,13 +281,16 @@ may-ratq-rcs-lemma:
 may-bt-thm-2-3: >-
   The Bregman divergences to $x^*$ telescope, and strong convexity of the mirror map, with modulus $p'-1$, bounds the
   remainder by the second moment. Changing from the norm $\ell_q$ to $\ell_{q'}$ costs at most a factor $e$.
+may-bt-budget: >-
+  Each coordinate above $c$ contributes more than $c^q$ to $\norm g_q^q\le B^q$. By convexity, the $q$-th power of the
+  mean magnitude is at most the mean of the $q$-th powers.
 may-bt-offset:
   setting: >-
-    $Q$ rounds the partial sums of $|y_i|$ to a grid of step $Bd^{-1/q}$, with one uniform offset, and sends their
-    signed differences with the pyramid code.
+    The joint code numbers the integer vectors with $\norm z_1\le d$. The least message length that keeps the
+    worst-case error within four times the classical bound is $r^*(T,p)$.
   idea: >-
     With a common offset each count is unbiased and off by less than 1, and the counts sum to at most $d$. The message
-    is thus a point of the pyramid of radius $d$, which has at most $(3+2\sqrt2)^d$ points.
+    is thus one of at most $(3+2\sqrt2)^d$ integer vectors.
 may-bt-cuq-alone: >-
   Each coordinate errs by at most one step, so a step of order $Bd^{-1/q}$ suffices. With a much larger step, enough
   coordinates of a flat vector are rounded up to make the norm large (Paley–Zygmund).
@@ -295,7 +298,7 @@ may-bt-ratq-alone: >-
   For $q\ge2$ the input has Euclidean norm at most $B'$, and the $\ell_q$ error is at most the Euclidean error. The
   levels are chosen so that RATQ's mean squared error is at most $B^2/2$.
 may-bt-few: >-
-  Each large coordinate contributes more than $c^q=B^q\Delta_1/d$ to $\norm y_q^q$, which is at most $B^q$.
+  Each large coordinate contributes more than $c^q=B^q\Delta_1/d$ to $\norm g_q^q$, which is at most $B^q$.
 may-bt-lem-5-1: >-
   No small coordinate exceeds the range $c$, so CUQ is unbiased. Each errs by at most one step, and the levels are
   chosen so that the squared $\ell_q$ error is at most $B^2/2$.

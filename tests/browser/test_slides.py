@@ -164,7 +164,7 @@ def test_the_page_of_a_part_links_to_its_decks(part):
 
 def test_a_picture_keeps_its_defining_formula():
     deck = parse(HTML / "slides" / "precision/simq-plus.html")
-    slide = next(slide for slide in deck.select(".dq-slide:has(.dq-picture)") if read(slide.h2) == "Counting types")
+    slide = next(slide for slide in deck.select(".dq-slide:has(.dq-picture)") if "Its bars stand at" in read(slide))
     assert r"\operatorname{rank}=\binom{b_1}1" in slide.text
 
 
@@ -252,7 +252,6 @@ def test_tags_add_and_remove_figures():
 
 
 def test_a_proof_is_in_the_notes_of_its_theorem():
-    """In the chapter another theorem stands between the two."""
     slide = parse(HTML / "slides" / "precision/simq-plus.html").select_one("section:has(#may-simqplus-theorem-4-2)")
     assert "Each repetition has mean" in read(slide.aside)
 
