@@ -216,21 +216,38 @@ lin-many-converse: >-
   $x^*$ with the weight $1/N$; a volume bound, summed over transcripts, gives the result.
 
 # Oracles
+may-psgd-guarantee: >-
+  On average, each step reduces the squared distance to a minimiser by $2\eta$ times the gap, and adds at most
+  $\eta^2\alpha^2$. Sum over the steps: all distances cancel except the first and the last.
 may-lemma-lipschitz: >-
   The oracle's mean answer is a subgradient, and by convexity of the norm it has $\ell_q$ norm at most $B$. Apply
   Hölder's inequality to the subgradient inequality.
-may-thm-2-2: >-
-  The upper bounds are projected subgradient descent for $p\ge2$ and mirror descent for $p<2$. The lower bounds, proved
-  in their own chapter, hide the signs of a linear function in the oracle's noise.
-may-thm-2-3: >-
-  In the mean, each step reduces the squared distance to $x^*$ (for $p<2$, a Bregman divergence) by a multiple of the
-  suboptimality, up to a term in the second moment. Sum over steps and optimise the step size; only the mean and second
-  moment of $Q$ enter.
+may-thm-2-3:
+  setting: >-
+    Mirror descent is a variant of PSGD that measures its steps in a norm close to $\ell_p$.
+  idea: >-
+    For $p\ge2$, apply the guarantee of PSGD with $\alpha=\alpha_0$ and $D'\le d^{1/2-1/p}D$. For $p<2$, repeat its proof
+    with another measure of distance.
+may-thm-2-2:
+  setting: >-
+    The minimax error is the expected gap of the best method on its worst problem of the class $\mathcal O_{0,p}$.
+  idea: >-
+    Exact answers have the size $B$, which gives the upper bounds. The lower bounds, proved in their own chapter, hide
+    the signs of a linear function in the oracle's noise.
 
 # SimQ
-may-simq-theorem-4-1: >-
-  The output is 0 or one of $2d$ corners of length $B$. The corner $\operatorname{sign}(y_i)Be_i$ has probability
-  $|y_i|/B$, so the mean is $y$.
+may-simq-theorem-4-1:
+  setting: >-
+    The size $\alpha_0$ of a quantizer is the root of its largest second moment.
+  idea: >-
+    The output is 0 or one of $2d$ corners of length $B$. The corner $\operatorname{sign}(g_i)Be_i$ has probability
+    $|g_i|/B$, so the mean is $g$.
+may-simq-corollary-cube:
+  setting: >-
+    PSGD is projected subgradient descent, and $f^*$ is the minimum of $f$.
+  idea: >-
+    The cube has the Euclidean diameter $\sqrt d\,D$, and the messages are unbiased and no longer than $B$. The guarantee
+    of PSGD needs nothing else.
 may-simq-lemma-signs: >-
   The message carries at most $r$ bits about $d$ independent signs, so at most $r/d$ per sign on average. By Jensen's
   inequality this limits the conditional means of the signs, which are the best decoder's output.
@@ -262,9 +279,9 @@ may-simqplus-systematic:
 
 # RATQ
 may-ratq-cuq-lemma: >-
-  The output is the lower level plus $\Delta$ times a Bernoulli variable with mean $\varphi$.
+  The output is the lower level, plus $\Delta$ with probability $\varphi$.
 may-ratq-subgaussian: >-
-  A rotated coordinate is a sum of the independent terms $\pm Y_j/\sqrt d$. Apply Hoeffding's inequality.
+  A rotated coordinate is a sum of the independent terms $\pm y_j/\sqrt d$. Apply Hoeffding's inequality.
 may-ratq-theorem: >-
   The rounding variance is proportional to the square of the range that a block uses. After the rotation, the
   probability of needing the next range falls faster than the squared ranges grow, so their mean is
@@ -348,28 +365,40 @@ may-gs-psgd: >-
   $\beta D$ to every term of the average.
 may-gs-least-bias: >-
   Let the oracle answer with length $2M$ with probability $B^2/(4M^2)$, and with 0 otherwise. Each rare answer loses at
-  least $M$; clipping attains the bound because $(g-M)^+\le g^2/(4M)$.
-may-gs-product: >-
-  Given the input, gain and shape are quantized independently, so their moments multiply. The shape is unbiased, so only
-  the gain contributes a bias.
-may-gs-aguq-lemma: >-
-  The range in use is the first one or within a factor $\sqrt a$ of the gain, which bounds the rounding variance. Only
-  an overflow causes a bias, and the second moment bounds that tail.
+  least $M$; clipping attains the bound because a length $\ell$ loses at most $\ell^2/(4M)$.
+may-gs-product:
+  setting: >-
+    $G=\norm Y$ is the gain, and $\hat G$ is the gain that the server reads.
+  idea: >-
+    Given the input, gain and shape are quantized independently, so their moments multiply. The shape is unbiased, so
+    only the gain contributes a bias.
+may-gs-aguq-lemma:
+  setting: >-
+    $G=\norm Y$ is the gain of the oracle's answer.
+  idea: >-
+    The range in use is the first one or within a factor $\sqrt a$ of the gain, which bounds the rounding variance. Only
+    an overflow causes a bias, and the second moment bounds that tail.
 may-gs-growth: >-
-  A rare answer of length $g$ forces an output of comparable length, or else the bias or the second moment is too large.
-  Geometrically spaced $g$ from $B$ to order $B\sqrt T$ therefore need different outputs.
+  A rare answer forces an output of comparable length, or else the bias or the second moment is too large.
+  Geometrically spaced lengths from $B$ to order $B\sqrt T$ therefore need different outputs.
+may-gs-growth-key: >-
+  A rare answer forces an output of comparable length with a probability of more than $1/(2C)$. So an average key has
+  outputs for this fraction of the geometrically spaced lengths.
 may-gs-points: >-
   The proof is an exercise. The bias forces an output of at least $\frac14B\sqrt T$, and the second moment allows a
   ratio of at most $A$ between neighbouring outputs above $B$.
 
 # Gossip and mixing
-rei-gossip-theorem-mixing: >-
-  Expand the models in the eigenvectors of $W$. The mean is the mode with eigenvalue 1, and each round multiplies every
-  other mode by at most $\beta$ in magnitude.
+rei-gossip-theorem-mixing:
+  setting: >-
+    Node $i$ holds $x_{i,t}$ after $t$ rounds of gossip with a mixing matrix, and $\bar x_t$ is the mean over the nodes.
+  idea: >-
+    Expand the start in the eigenvectors of $W$. The mean is the mode with eigenvalue 1, and each round multiplies every
+    other mode by at most $\beta$ in magnitude.
 rei-gossip-theorem-floor:
   setting: >-
-    The models obey $X_{t+1}=W_\varepsilon X_t+\varepsilon N\,\Xi_t$, with the errors $\xi_i$ as the rows of $\Xi_t$;
-    $u_k$ are orthonormal eigenvectors of $W$.
+    $W$ has the orthonormal eigenvectors $u_k$ and the eigenvalues $\lambda_k$. Those of $W_\varepsilon$ are
+    $\rho_k=1-\varepsilon(1-\lambda_k)$.
   idea: >-
     Each mode obeys a scalar linear recursion with noise. In the mode of the mean, with eigenvalue 1, the variances add
     up; in the others they form a convergent geometric series.
@@ -381,15 +410,21 @@ rei-gossip-theorem-choco: >-
   by a term of order $\gamma$; a message contracts the lag by $1-\omega$.
 
 # Stragglers and deadlines
+rei-strag-slowest: >-
+  The least speed is at least $v$ exactly if all $n$ speeds are. For every $v$ above $v_{\min}$, the probability of this
+  tends to 0.
 rei-strag-waiting:
   setting: >-
     $\tau_n=\E\max_{i\le n}1/V_i$ is the mean time of a gradient at the slowest of $n$ nodes.
   idea: >-
     The least of $n$ independent speeds exceeds $v$ exactly if all of them do. This gives its distribution in each case;
     integrate $1/v$ against it.
-rei-strag-lemma-1: >-
-  Given the speed, the mean of $k$ independent gradients has variance at most $\gamma^2/k$. Average over the speed;
-  rounding $VT_d$ down to an integer costs at most a factor 2.
+rei-strag-lemma-1:
+  setting: >-
+    $\tilde\nabla f_i(x)$ is the mean of the gradients in the batch $\mathcal S_i$ of node $i$.
+  idea: >-
+    Given the speed, the mean of $k$ independent gradients has variance at most $\gamma^2/k$. Average over the speed;
+    rounding $VT_d$ down to an integer costs at most a factor 2.
 rei-strag-best:
   setting: >-
     Time multiplied by error is proportional to $\Phi(T_d)=(T_d+T_{\mathrm{comm}})(\varphi+\E[1/V]/T_d)$, where
@@ -407,13 +442,17 @@ rei-strag-target:
 
 # QuanTimed-DSGD
 rei-qt-sgd: >-
-  Messages and batch gradients are unbiased, which gives the mean. Rearranging the update gives the step.
-rei-qt-curvature:
-  setting: >-
-    Every loss is $\mu$-strongly convex and $K$-smooth.
-  idea: >-
-    The eigenvalues of $I-W$ lie between 0 and $1-\lambda_n$. The losses add curvatures between $\alpha\mu$ and $\alpha
-    K$.
+  The gradient of $h_\alpha$ is minus the sum of the two exact pulls. What remains of the step are the neighbours'
+  rounding errors and the error of the gradient, which are independent and have mean 0.
+rei-qt-curvature: >-
+  The first sum of $h_\alpha$ has curvatures between 0 and 2. The objectives add between $\alpha\mu$ and $\alpha K$.
+rei-qt-noise: >-
+  An exact step multiplies the squared distance by at most $1-\alpha\varepsilon\mu$, and the noise adds its variance.
+  The noise of all steps forms a geometric series.
+rei-qt-four-parts: >-
+  Go from the models to the resting point, and from there to $x^*$. The last two lemmas bound these two distances.
+rei-qt-bias-large: >-
+  Use strong convexity in the bound on the spread, and maximise over the spread.
 rei-qt-one-step:
   setting: >-
     $e_t=\E\norm{\mathbf x_t-\mathbf x^*_\alpha}^2$ and $w=\norm{W-W_D}$. No batch is empty, and a batch gradient has
@@ -425,21 +464,18 @@ rei-qt-lemma-4: >-
   Unroll the recursion. The initial error decays exponentially, and the noise terms form a geometric series.
 rei-qt-lemma-2:
   setting: >-
-    Assumptions 2 to 5 hold, and no batch is empty.
+    The chapter's assumptions hold, and no batch is empty.
   idea: >-
     Under the condition on $\varepsilon$, one step contracts by $1-\alpha\varepsilon\mu=1-\mu T^{-2\delta}$. Unroll this
     recursion with its two noise terms.
-rei-qt-lemma-3-sharp:
-  setting: >-
-    Every loss is $\mu$-strongly convex and $K$-smooth.
-  idea: >-
-    At the minimiser of the penalty, $(I-W)\mathbf x$ balances $\alpha$ times the gradients, so the spectral gap bounds
-    the disagreement. Strong convexity and smoothness then bound the error of the mean by the disagreement.
+rei-qt-lemma-3-sharp: >-
+  At rest, gossip balances $\alpha$ times the gradients, so the spread of the models is at most
+  $\alpha\gamma_1/(1-\beta)$. Their average is wrong by at most $K/\mu$ times this spread.
 rei-qt-lemma-3:
   setting: >-
     With the assumptions of the previous lemma, and its $r$ and $D$:
   idea: >-
-    Weaken the first bound of the previous lemma, using $\norm{\mathbf g^*}\le D$ and $1-\lambda_2\ge1-\beta$.
+    Weaken the lemma on the bias of the penalty, using $n\gamma_1^2\le D^2$.
 rei-qt-theorem-1:
   setting: >-
     No batch is empty. The schedule is $\alpha=T^{-\delta/2}$, $\varepsilon=T^{-3\delta/2}$ with $0<\delta<\frac12$.
@@ -449,14 +485,16 @@ rei-qt-theorem-1:
 
 # The non-convex case
 rei-nonconvex-sharper: >-
-  Gossip contracts the consensus error while noise and differing gradients add to it; $M$ is the fixed point of this
-  recursion. Summing the descent lemma over $t$ then bounds the gradients.
+  Solve the descent lemma for $G_t$, insert $M_t\le M$, and average over the steps. The decreases of $f$ add up to at
+  most $\Delta$.
+rei-nonconvex-consensus: >-
+  Gossip contracts the deviations, while noise and differing gradients add to them. For small $\alpha$ half of the
+  contraction remains, and $M$ is the fixed point of the resulting recursion.
 rei-nonconvex-descent: >-
   Gossip leaves the average unchanged, so the average takes a noisy gradient step, with gradients evaluated at the
   nodes' own models. Smoothness gives the descent, and bounds the effect of these displaced gradients by $K^2M_t$.
 rei-nonconvex-contraction: >-
-  Subtracting $J$ removes the eigenvalue 1. The other eigenvalues are $1-\varepsilon+\varepsilon\lambda_i$, with
-  $|\lambda_i|\le\beta$.
+  Deviations are orthogonal to equal models, so $W$ multiplies their length by at most $\beta$.
 rei-nonconvex-theorem-2: >-
   It follows from the sharper theorem: the hypotheses here are stronger, and $M\le M'$.
 
@@ -467,18 +505,21 @@ xu-sparse-optimality: >-
 xu-sparse-landing: >-
   For each of the three signs of $x$, the subgradient step is a shift, which has one zero. The soft threshold maps all
   of $[-\eta\lambda,\eta\lambda]$ to zero.
-xu-sparse-closed: >-
-  Both problems separate over coordinates, into a quadratic plus a multiple of $|x|$. The optimality condition has three
-  cases, by the sign of $x$, and together they are the soft threshold.
+xu-sparse-closed:
+  setting: >-
+    $z_t$ is the sum of a weight's gradients so far, and $\bar q_t=z_t/t$ their mean.
+  idea: >-
+    The test for optimality has three cases, by the sign of $x$, and together they are the soft threshold. Completing
+    the square brings the problems of CMD and RDA into this form.
 xu-sparse-certificate: >-
   The logistic loss is the maximum of $h(u)-um$ over $u\in[0,1]$, so any $u_n$ give a linear lower bound. If
   $\norm w_\infty\le\lambda$, the penalty dominates its linear term.
 xu-sparse-memory:
   setting: >-
-    A weight is zero, and receives one gradient $q$ at step $t$ and none afterwards.
+    $\lceil a\rceil$ is $a$ rounded up, and $[a]_+=\max\{a,0\}$.
   idea: >-
-    After step $t$ the matrix $H$ is constant, and both weights lose $\eta\lambda/H$ per step. CMD subtracts $\lambda$
-    from $|q|$ once for each step from $t$ on, RDA once for each step from the start.
+    From step $t$ on, $H$ is constant. CMD subtracts $\lambda$ from $|q|$ once for each step from $t$ on, RDA once for
+    each step from the start.
 xu-sparse-sparser: >-
   With constant $H$ or gradients of one sign, CMD's optimality conditions telescope. CMD shrinks the gradient sum by at
   most $t\lambda$; RDA by exactly that, or to zero.
@@ -489,16 +530,16 @@ xu-sparse-eta: >-
 # Ternary and threshold quantization
 xu-tern-signs-error:
   setting: >-
-    $Q$ is unbiased ternary quantization with the scale $s$, without clipping.
+    $Q$ is random signs without clipping, and $\norm v_1=\sum_i|v_i|$.
   idea: >-
-    Coordinate $i$ is unbiased and has the second moment $s|v_i|$; subtract $v_i^2$ and sum. The worst vector is flat
-    for the Euclidean norm, and a spike on a flat background for the maximum.
+    Coordinate $i$ has the mean $v_i$ and the second moment $s|v_i|$; subtract $v_i^2$ and sum. The worst vector is a
+    spike on a flat background for the maximum, and flat for the Euclidean norm.
 xu-tern-best:
   setting: >-
-    Minimise $\norm{v-su}^2$ over $s\ge0$ and $u\in\{-1,0,1\}^d$. $S_j$ is the sum of the $j$ largest magnitudes of $v$.
+    $S_j$ is the sum of the $j$ largest sizes $|v_i|$.
   idea: >-
-    With $j$ nonzero symbols, it is best to give them the signs of the $j$ largest coordinates. The error is then a
-    parabola in $s$, with its minimum at $S_j/j$.
+    For a fixed $s$, each coordinate takes the nearest of $-s$, $0$ and $s$, which is a threshold. For a fixed
+    threshold, the error is a parabola in $s$, with its minimum at $S_j/j$.
 xu-tern-facts: >-
   At an optimum, neither dropping the smallest retained coordinate nor adding the next one increases $S_j^2/j$. This
   puts $s/2$ strictly between their magnitudes; orthogonality holds because $s$ is a least-squares fit.
