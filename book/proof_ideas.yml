@@ -331,15 +331,13 @@ may-bt-padding: >-
 
 # Lower bounds
 may-low-theorem-6-1: >-
-  Hide random signs in a linear function, so that a small error requires learning them. Bound the information in $r$
-  bits of the Paninski or the Bernoulli oracle, and take the largest slope at which $T$ messages do not suffice.
+  As for the Bernoulli oracle, but with the information bound of the Paninski oracle, which grows like $2^r$.
 may-low-theorem-6-2: >-
-  The argument with the Bernoulli oracle does not use $p\ge2$. Its slope and the size of the domain depend on $p$, but
-  their product does not.
+  A small error needs information, and $T$ messages carry at most $4\delta^2mT$ bits of it. Choose the strongest signal
+  $\delta$ for which they do not suffice.
 may-low-lemma-assouad:
   setting: >-
-    $\Lambda=DB$ for the Bernoulli and $\Lambda=DB\,d^{-1/p}$ for the Paninski oracle; $\psi(b)=1-h(\frac{1+b}2)$ with
-    the binary entropy $h$.
+    $G$ is the error of the cube's centre, and $\psi(b)$ the information in a bias $b$ of one sign.
   idea: >-
     The error is a mean over coordinates, and the best guess of each sign is limited by its bias given $M$. The signs
     are independent and $\psi$ is convex, so the mean bias is at most $\psi^{-1}(I(V;M)/d)$.
