@@ -565,7 +565,7 @@ xu-qcmd-bias: >-
   Each of the two quantizers is unbiased given its input, and the server's mask removes no nonzero entry. Only the
   workers' masks change the mean.
 xu-qcmd-stuck: >-
-  No entry of a message, or of the mean of the messages, exceeds $\lambda$. Both soft thresholds therefore return zero.
+  No entry of a reply, or of the mean of the replies, exceeds $\lambda$. Both soft thresholds therefore return zero.
 xu-qcmd-feedback: >-
   Each residual changes by its input minus its output, so the sum telescopes. A contraction gives
   $\norm{e_t}\le\sqrt c\,(B+\norm{e_{t-1}})$, and a geometric series bounds the residual.
@@ -576,9 +576,9 @@ xu-regret-jensen: >-
 xu-regret-lemma-4-1: >-
   In each coordinate $q_t^2=c_t^2-c_{t-1}^2$, so the term of step $t$ is at most $c_t-c_{t-1}$. The sum telescopes.
 xu-regret-short: >-
-  Convexity and unbiasedness bound the regret by linear terms in $q_t$, and the optimality of each step bounds these by
-  differences of Bregman divergences. They telescope up to the growth of $H_t$; this growth and the remaining sum are
-  both controlled by $S_T$.
+  Convexity and unbiasedness replace the loss by the replies. Each step lowers the squared distance to $x^*$, up to a
+  charge $\eta q_t^2/(2H_t)$. The distances telescope up to the growth of $H_t$, and $S_T$ bounds both this growth and
+  the charges.
 xu-regret-conjugate: >-
   The supremum separates over coordinates, and its maximiser is a scaled soft threshold. This maximiser is also the
   gradient, and it is $\eta/H_{t,ii}$-Lipschitz.
@@ -592,11 +592,11 @@ xu-regret-4-4: >-
   Start from the bound in terms of the messages. Bound $2\psi_T(x^*)$ by $\delta\norm{x^*}_2^2+\norm{x^*}_\infty^2S_T$,
   and the sum by $2S_T$.
 xu-regret-bias: >-
-  Unbiasedness is used only in the linearisation. There, $\E_tq_t=f'(x_t)+b_t$ leaves one more inner product, which
-  Hölder's inequality bounds.
+  Unbiasedness is used only to replace the gradient by the reply. There, $\E_tq_t=f'(x_t)+b_t$ leaves one more inner
+  product.
 xu-regret-feedback: >-
-  The linearisation gains the terms $\inner{e_t-e_{t-1}}{x_t-x^*}$. Summation by parts moves the differences from the
-  residuals to the iterates.
+  Replacing the gradient by the reply adds the terms $\inner{e_t-e_{t-1}}{x_t-x^*}$. Summation by parts moves the
+  differences from the residuals to the iterates.
 xu-regret-3-1: >-
   Smoothness bounds $f(x_{t+1})$, and Young's inequality separates the noise from the step. The condition on $\eta$ lets
   the Bregman divergence of the step absorb the quadratic terms.
