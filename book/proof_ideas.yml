@@ -498,8 +498,8 @@ rei-nonconvex-theorem-2: >-
 
 # Sparse models
 xu-sparse-optimality: >-
-  A convex function is minimal exactly where 0 is a subgradient. The subgradients of $|x_i|$ are
-  $\operatorname{sign}x_i$ away from zero and all of $[-1,1]$ at zero.
+  At a minimiser, moving one weight left or right must not lower the objective; this gives the two conditions.
+  Conversely, $f$ lies above its tangent, and under the conditions the penalty makes up for the tangent's slope.
 xu-sparse-landing: >-
   For each of the three signs of $x$, the subgradient step is a shift, which has one zero. The soft threshold maps all
   of $[-\eta\lambda,\eta\lambda]$ to zero.
@@ -618,7 +618,7 @@ xu-text-silence: >-
   At $x=0$ no gradient entry exceeds $\frac12a_{\max}$, and averaging, masking and quantizing do not increase this
   bound. By induction the soft threshold always returns zero.
 xu-text-savings: >-
-  Replace $32d$ bits by $b$ in one direction or in both. The mask alone takes $d$ bits, so $b>d$, which gives the two
+  Replace $32d$ bits by $B$ in one direction or in both. The mask alone takes $d$ bits, so $B>d$, which gives the two
   limits.
 
 # Convolutional networks
