@@ -12,7 +12,7 @@ from tests.support.book import CHAPTERS, PAGES, find_unattributed
 every_chapter = pytest.mark.parametrize("path", CHAPTERS, ids=lambda path: path.stem)
 
 # The chapters of these folders are lessons; see "A chapter" in book/appendix/design.md.
-LESSON_FOLDERS = ["differential"]
+LESSON_FOLDERS = ["differential", "precision", "collaborative", "adaptive"]
 LESSONS = [path for path in CHAPTERS if path.parent.name in LESSON_FOLDERS]
 every_lesson = pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
 
