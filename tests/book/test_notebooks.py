@@ -2,6 +2,9 @@
 
 import ast
 import re
+import shutil
+import subprocess
+import sys
 
 import nbformat
 import pytest
@@ -178,3 +181,16 @@ def test_no_global_randomness_and_no_clock_in_checked_cells(path):
 def test_typed_numbers_are_a_papers(path):
     """The book numbers its own statements, so a typed "Theorem 4.2" would be read as the book's."""
     assert find_unattributed(prose(path)) == []
+
+
+def test_nbval_compares_the_outputs_that_nbstripout_keeps(tmp_path):
+    stored = nbformat.v4.new_output("stream", text="2\n")
+    options = {"outputs": [stored], "execution_count": 1, "metadata": {"tags": sorted(KEPT)}}
+    right_and_wrong = [nbformat.v4.new_code_cell(f"print({number})", **options) for number in (2, 3)]
+    nbformat.write(nbformat.v4.new_notebook(cells=right_and_wrong), tmp_path / "chapter.ipynb")
+    shutil.copy(ROOT / "book" / "conftest.py", tmp_path)
+    subprocess.run([sys.executable, "-m", "nbstripout", "chapter.ipynb"], cwd=tmp_path, check=True)
+    command = [sys.executable, "-m", "pytest", "--nbval-lax", "--nbval-current-env"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
+    assert "1 failed, 1 passed" in done.stdout
+    assert "Cell 1: Cell outputs differ" in done.stdout
