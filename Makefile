@@ -120,7 +120,7 @@ lab: $(LAB) ## open your own copies of the chapters and assignments, in notebook
 bench: $(TEST) ## run the benchmarks
 	@for file in benchmarks/bench_*.py; do echo "== $$file"; $(BIN)/python $$file || exit 1; done
 
-assignments: $(GRADE) ## students' notebooks, graders, solutions and handouts from the masters (TERM=2027: a new term, which is stored)
+assignments: $(GRADE) ## students' notebooks, graders, solutions, handouts and exams from the masters (TERM=2027: a new term, which is stored)
 	@$(BIN)/python -m dqlab.grading.assignments $(NAMES) $(if $(filter command,$(origin TERM)),--term "$(TERM)")
 
 grade: $(GRADE) ## grade a folder: SUBMISSIONS=dir OUT=dir [ASSIGNMENT=name] [ROSTER=csv] [COLUMN=title] [OUT_OF=points] [FULL_MARKS=points] [DUE=time] [TIME=120] [MEMORY=4] [JOBS=2]

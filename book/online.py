@@ -18,6 +18,8 @@ from pathlib import Path
 
 import yaml
 
+from dqlab.grading.handing_out import install_cell
+
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT / "book" / "_ext")]
 BUILT, SITE = ROOT / "_build" / "html", ROOT / "_build" / "site"
@@ -123,7 +125,9 @@ def install_first(site: Path, repository: str, base: str) -> None:
             continue
         start = {**first, "id": "install", "metadata": {}, "outputs": [], "execution_count": None}
         start["source"] = START.format(repository=repository).splitlines(keepends=True)
-        if first.get("id") == "dqlab":  # the edition's own, which can only say what is missing
+        if first.get("id") == install_cell.ID:  # an assignment's own, which lacks only the address
+            first["source"] = install_cell.format_source(repository).splitlines(keepends=True)
+        elif first.get("id") == "dqlab":  # the edition's own, which can only say what is missing
             notebook["cells"][notebook["cells"].index(first)] = start
         else:
             notebook["cells"].insert(notebook["cells"].index(first), start)
@@ -157,6 +161,8 @@ def main() -> None:
     print(f"{SITE.relative_to(ROOT)} can be served as it is, for {base}")
     if base == LOCAL:
         print("For its sitemap and cards it needs its address: make site URL=https://...")
+    if not settings().get("url"):
+        print("Its notebooks cannot install dqlab on Colab until the line `repository:` in _config.yml is set.")
 
 
 if __name__ == "__main__":

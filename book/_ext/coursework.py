@@ -8,23 +8,16 @@ from docutils import nodes
 from docutils.statemachine import StringList
 from sphinx.util.docutils import SphinxDirective
 
+from dqlab.grading.handing_out import contents
 from dqlab.grading.masters import parse_optional
 
-COURSEWORK = Path(__file__).resolve().parents[1] / "coursework"
-ORDER = [
-    "warm-up",
-    "differential-quantization",
-    "minimum-precision",
-    "gossip-under-deadlines",
-    "sparse-models",
-    "error-per-bit",
-    "capstone",
-]
+ROOT = Path(__file__).resolve().parents[2]
+COURSEWORK = ROOT / "book" / "coursework"
 
 
 def assignments():
     """Names of the assignments that are there, in the order of the course."""
-    return [name for name in ORDER if (COURSEWORK / f"{name}.ipynb").is_file()]
+    return [name for name in contents.list_pages(ROOT) if (COURSEWORK / f"{name}.ipynb").is_file()]
 
 
 def parse_points(text: str) -> float:
@@ -62,7 +55,8 @@ def row(name):
     """One line of the table."""
     cells = nbformat.read(COURSEWORK / f"{name}.ipynb", as_version=4).cells
     opening, (tested, by_hand) = cells[0].source, points(cells)
-    work = f"{hours(opening)}; {tested + by_hand:g} points: {tested:g} by tests, {by_hand:g} by hand"
+    split = f"{tested + by_hand:g} points: {tested:g} by tests, {by_hand:g} by hand"
+    work = "; ".join(filter(None, [hours(opening), split]))
     return f"| [](/book/coursework/{name}.ipynb) | {work} | {', '.join(needs(opening))} |"
 
 
@@ -90,6 +84,7 @@ class Coursework(SphinxDirective):
 
     def run(self):
         rows = []
+        self.env.note_dependency(str(ROOT / contents.FILE))
         for name in assignments():
             self.env.note_dependency(str(COURSEWORK / f"{name}.ipynb"))
             rows.append(self.describe(name))

@@ -1,7 +1,7 @@
-"""One source, four products: ``python -m dqlab.grading.assignments [names] [--term 2027]``, or ``make assignments``.
+"""The products of the masters: ``python -m dqlab.grading.assignments [names] [--term 2027]``, or ``make assignments``.
 
 From each master in book/coursework/masters: the student's notebook (book/coursework), the visible tests (dqlab/coursework/visible_tests),
-and, in _build/coursework/<name>, the autograder's zip, the instructor's solution and a handout to print.
+and, in _build/coursework/<name>, the autograder's zip, the instructor's solution, a handout to print and an autograder for Gradescope.
 """
 
 import argparse
@@ -15,7 +15,9 @@ from pathlib import Path
 
 import nbformat
 
-from . import handout, lint, masters
+from . import exams, handout, lint, masters
+from .gradescope import bundle
+from .handing_out import contents, install_cell
 from .state import terms
 
 # Otter's configuration, the same for every assignment, whatever its master says.
@@ -161,6 +163,7 @@ def products(master, term=None):
     with tempfile.TemporaryDirectory() as folder:
         dist = otter_assign(master, Path(folder), term)
         student = tidied(dist / "student" / f"{name}.ipynb")
+        install_cell.insert(student)
         made = {f"book/coursework/{name}.ipynb": text(student)}
         for path in sorted((dist / "student" / "tests").glob("*.py")):
             made[f"dqlab/coursework/visible_tests/{name}/{path.name}"] = path.read_bytes()
@@ -185,10 +188,32 @@ def write(made, root):
         (root / name).write_bytes(content)
 
 
+def _write_gradescope(root: Path, term_by_name: dict[str, str]) -> None:
+    """Write the autograders for Gradescope. A failure is only a warning, because no other product needs them."""
+    try:
+        bundle.write_all(root, term_by_name)
+    except (ValueError, OSError) as error:
+        print(f"No autograder for Gradescope was written: {error}", file=sys.stderr)
+    else:
+        print(f"For Gradescope: {bundle.FILE.format(name='<name>')} (not yet tried on the platform).")
+
+
+def _write_exams(root: Path) -> bool:
+    """Write the exams, and return whether that succeeded."""
+    try:
+        lines = exams.write_all(root)
+    except ValueError as error:
+        print(f"An exam is broken.\n{error}", file=sys.stderr)
+        return False
+    for line in lines:
+        print(line)
+    return True
+
+
 def main(arguments=None, prog=None):
     """Make the products of the named assignments, or of all; a broken master is reported and makes none."""
     parser = argparse.ArgumentParser(prog, description="Make notebooks, graders and handouts from the masters.")
-    parser.add_argument("names", nargs="*", help="assignments; all if none is named")
+    parser.add_argument("names", nargs="*", help="assignments; all, and the exams, if none is named")
     parser.add_argument("--term", help=f"a new edition; stored in {terms.FILE} for later runs and for grading")
     parser.add_argument("--root", type=Path, default=Path.cwd(), help="the project's folder (default: here)")
     options = parser.parse_args(arguments)
@@ -220,9 +245,14 @@ def main(arguments=None, prog=None):
         counts = f"{len(master.questions)} questions, {master.points} points ({by_hand} by hand), {required:g} required"
         print(f"{name}: {counts}; term {term}" + (f" (was {stored})" if term != stored else ""))
         made[name] = term
+        if contents.add_page(options.root, name):
+            print(f"{name} is now a page of the book, in {contents.FILE}. Add its new files to git.")
     if made:
         terms.store(options.root, made, is_new_course=bool(options.term and not options.names))
         print(f"The term is stored in {terms.FILE}: keep that file in git.")
+        _write_gradescope(options.root, made)
+    if not options.names and not _write_exams(options.root):
+        broken = True
     print("Students: book/coursework/. Instructors: _build/coursework/.")
     sys.exit(broken)
 

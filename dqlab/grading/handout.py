@@ -6,6 +6,8 @@ from pathlib import Path
 
 from jinja2 import Environment
 
+from .handing_out import install_cell
+
 PAGE = Environment(autoescape=True, trim_blocks=True, lstrip_blocks=True).from_string("""\
 <!doctype html>
 <html lang="en">
@@ -84,7 +86,8 @@ def page(notebook, title):
     >>> "See bits: $2^b$." in made, "src=" in made.split("<main>")[1]
     (True, False)
     """
-    cells = [render(cell) for cell in notebook.cells if not cell.source.startswith("grader.check(")]
+    shown = [cell for cell in notebook.cells if cell.get("id") != install_cell.ID]
+    cells = [render(cell) for cell in shown if not cell.source.startswith("grader.check(")]
     return PAGE.render(title=title, cells=cells, style=STYLE, mathjax=mathjax())
 
 

@@ -11,6 +11,7 @@ DIRECTIVE = re.compile(r"^\s*(?::{3,}|`{3,})\{\w|\{\w[\w:-]*\}`", re.MULTILINE)
 MACRO = re.compile(r"\\(?:E|R|norm|inner)(?![A-Za-z])")
 STATED = re.compile(r"(\d+(?:\.\d+)?) points?")
 SOLUTION = re.compile(r"# (?:BEGIN )?SOLUTION\b")
+ONE_LINE_SOLUTION = re.compile(r"# SOLUTION\s*$")
 
 
 def problems(master):
@@ -78,16 +79,26 @@ def syntax(cell):
     if begins != ends:
         return [f"cell {cell.number}: {begins} # BEGIN SOLUTION and {ends} # END SOLUTION; they go in pairs"]
     try:
-        body = ast.parse(cell.source).body
+        tree = ast.parse(cell.source)
     except SyntaxError as error:
         return [f"cell {cell.number}: line {error.lineno} is no Python: {error.msg}"]
-    lines = cell.source.splitlines()
+    marked = {number for number, line in enumerate(cell.source.split("\n"), 1) if ONE_LINE_SOLUTION.search(line)}
     return [
-        f"cell {cell.number}: line {node.lineno} begins a statement of several lines that ends with # SOLUTION, and only its last line would be taken out; "
+        f"cell {cell.number}: line {node.lineno} begins a statement of several lines, and # SOLUTION would take out only one of them; "
         "use # BEGIN SOLUTION and # END SOLUTION"
-        for node in body
-        if node.end_lineno > node.lineno and lines[node.end_lineno - 1].rstrip().endswith("# SOLUTION")
+        for node in ast.walk(tree)
+        if isinstance(node, ast.stmt) and _is_cut(node, marked)
     ]
+
+
+def _is_cut(statement: ast.stmt, marked: set[int]) -> bool:
+    """Whether replacing the marked lines leaves a fragment of a statement. A block's last line is a statement of its own."""
+    if statement.lineno == statement.end_lineno:
+        return False
+    is_block = hasattr(statement, "body") or isinstance(statement, ast.Match)
+    if is_block:
+        return statement.lineno in marked
+    return statement.lineno in marked or statement.end_lineno in marked
 
 
 def manual(question):

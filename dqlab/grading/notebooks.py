@@ -8,6 +8,7 @@ from typing import NamedTuple
 from ..coursework.student import PLACEHOLDER
 from . import pictures
 from .files import LARGEST
+from .handing_out import install_cell
 
 SHELL_CALLS = {"system", "getoutput"}
 SHELL_MAGICS = {"pip", "conda", "mamba", "micromamba", "uv", "system", "sx"}
@@ -81,6 +82,8 @@ def _cell(cell, with_pictures):
     found = ()
     if with_pictures:
         source, found = pictures.in_cell(cell, source) if kind == "markdown" else (source, pictures.of(cell))
+    if install_cell.is_unchanged(source):  # some editors replace the ids of cells
+        return Cell(kind, source, tags, install_cell.ID, found)
     return Cell(kind, source, tags, _text(cell.get("id", "")), found)
 
 

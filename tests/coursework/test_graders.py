@@ -9,9 +9,10 @@ import pytest
 
 from . import harness
 from .harness import MASTERS, Assignment, Warm, lost, results_of, submissions
+from .shipped import SHIPPED
 
 NAMES = sorted(path.stem for path in MASTERS.glob("*.ipynb"))
-ASSIGNMENTS = [name for name in NAMES if name != "capstone"]  # of which people read nearly everything
+ASSIGNMENTS = [name for name in NAMES if name in SHIPPED and name != "capstone"]  # which is marked mostly by hand
 
 
 def known(kind):

@@ -21,6 +21,7 @@ def test_making_the_assignments(command, checkout):
     changed = checkout.run("git status --porcelain")
     for name in ASSIGNMENTS:
         assert (checkout / f"_build/coursework/{name}/handout.html").is_file()
+        assert (checkout / f"_build/coursework/{name}/gradescope.zip").is_file()
         assert (f"book/coursework/{name}.ipynb" in changed) == ("2027" in command)
     assert ("M book/coursework/masters/term.toml" in changed) == ("2027" in command)
 
@@ -34,7 +35,7 @@ def test_making_the_public_copy(command, checkout):
     assert (public / "course/coursework/warm-up.ipynb").is_file() and os.access(public / ".ci/run", os.X_OK)
     assert not [path for path in public.rglob("*.ipynb") if b"BEGIN SOLUTION" in path.read_bytes()]
     missing = [name for name in checkout.run("git ls-files").split() if not (public / name).is_file()]
-    assert {name.rpartition("/")[0] for name in missing} == {"book/coursework/masters", "tests/coursework"}
+    assert missing == checkout.run("git ls-files book/coursework/masters tests/coursework").split()
 
 
 @needs_masters

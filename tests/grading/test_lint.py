@@ -146,3 +146,19 @@ def test_a_broken_master_makes_nothing(tmp_path, capsys):
 def test_an_unknown_name_is_refused(tmp_path):
     with pytest.raises(SystemExit, match="No master at all"):
         assignments.main(["--root", str(tmp_path)])
+
+
+@pytest.mark.parametrize(
+    "code, is_refused",
+    [
+        ("def f(x):\n    return 2 * x  # SOLUTION", False),
+        ("class A:\n    def f(self):\n        for i in y:\n            z = i  # SOLUTION", False),
+        ("y = g(\n    1\n)  # SOLUTION", True),
+        ("def f(x):\n    y = g(\n        x\n    )  # SOLUTION\n    return y", True),
+        ("y = g(  # SOLUTION\n    1\n)", True),
+        ("def f(x):  # SOLUTION\n    return x", True),
+    ],
+)
+def test_a_one_line_solution_is_a_whole_statement(code, is_refused):
+    found = lint.syntax(masters.Cell(3, "code", code, "q1", "solution"))
+    assert ["several lines" in line for line in found] == [True] * is_refused

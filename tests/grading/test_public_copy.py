@@ -143,3 +143,15 @@ def test_a_missing_extra_is_named(command, tmp_path):
     code = f"import sys; sys.modules['nbformat'] = None; from dqlab.command import main; main({command.split()})"
     done = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True)
     assert done.returncode == 1 and "needs nbformat" in done.stderr and "Traceback" not in done.stderr
+
+
+def test_assignments_install_from_the_configured_repository(private, public):
+    assert "names no repository" in copy(private, public)
+    workspace = "import shutil, sys; shutil.copy('book/coursework/tiny.ipynb', sys.argv[2])"
+    config = "repository: {url: 'https://example.org/course/', branch: main}"
+    commit(private, {"_config.yml": config, "book/workspace.py": workspace})
+    assert "names no repository" not in copy(private, public)
+    for name in ("book/coursework/tiny.ipynb", "course/tiny.ipynb"):
+        assert nbformat.read(public / name, 4).cells[1].source.endswith('(address="https://example.org/course@main")')
+    commit(private, {"_config.yml": "repository: https://example.org/course"})
+    assert "expected YAML with repository" in copy(private, public, status=1)

@@ -61,11 +61,6 @@ NOT_RUN = {
         r".venv\Scripts\python book/workspace.py",
         r".venv\Scripts\jupyter lab notebooks",
     ],
-    "needs Colab, a network and the instructor's address; test_packaging.py checks the versions": [
-        "!git clone ADDRESS course",
-        "%pip install -q ./course dill fica ipylab python-frontmatter wrapt",
-        '%pip install -q --no-deps "otter-grader>=7,<8"',
-    ],
 }
 
 

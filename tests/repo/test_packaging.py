@@ -11,6 +11,7 @@ from email import message_from_string
 
 import pytest
 
+from dqlab.grading.handing_out import install_cell
 from tests.conftest import ROOT
 
 
@@ -120,8 +121,7 @@ def test_colab_keeps_its_packages():
     assert [name for name, version in colab.items() if not needs[name].contains(version)] == []
     assert not needs.keys() & {"ipykernel", "jupyter_client", "traitlets"}
     otter = next(need for need in project["optional-dependencies"]["grading"] if need.startswith("otter-grader"))
-    guide = (ROOT / "book" / "coursework" / "student-guide.md").read_text("utf8")
-    assert re.findall(r"%pip install (.*otter.*)", guide) == [f'-q --no-deps "{otter}"']
+    assert re.findall(r"\[[^][]*otter-grader[^][]*\]", install_cell.SOURCE) == [f'["--no-deps", "{otter}"]']
 
 
 @pytest.mark.parametrize("machine, allowed", [("x86_64", ["0.62.1"]), ("arm64", ["0.62.1", "0.63.0"])])

@@ -1,0 +1,29 @@
+"""The coursework's pages in `_toc.yml`, which is edited as text so that its comments and layout stay."""
+
+import re
+from pathlib import Path
+
+FILE = "_toc.yml"
+_ENTRY = re.compile(r"""^( *)- file: ["']?book/coursework/(.+?)(?:\.ipynb|\.md)?["']? *(?:#.*)?$""", re.MULTILINE)
+_CLOSING_PAGES = ("challenge", "capstone")
+
+
+def list_pages(root: Path) -> list[str]:
+    """The names of the pages in book/coursework, in the book's order."""
+    return [entry[2] for entry in _ENTRY.finditer((root / FILE).read_text(encoding="utf8"))]
+
+
+def add_page(root: Path, name: str) -> bool:
+    """List an assignment after the others, and return whether it was added. A line that is commented out stays so."""
+    if not (root / FILE).is_file():
+        return False
+    text = (root / FILE).read_text(encoding="utf8")
+    entries = list(_ENTRY.finditer(text))
+    if not entries or re.search(rf"book/coursework/{re.escape(name)}(?![\w-])", text):
+        return False
+    indent = entries[0][1]
+    closing = [entry for entry in entries if entry[2] in _CLOSING_PAGES]
+    line_end = closing[0].start() - 1 if closing else entries[-1].end()
+    text = f"{text[:line_end]}\n{indent}- file: book/coursework/{name}{text[line_end:]}"
+    (root / FILE).write_text(text, encoding="utf8", newline="\n")
+    return True

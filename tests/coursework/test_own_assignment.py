@@ -1,0 +1,149 @@
+"""An assignment made from the template, by its instructions: in the book, in `dqlab grade` and in Gradescope's layout."""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import zipfile
+
+import coursework
+import nbformat
+import pytest
+
+import dqlab.coursework
+from dqlab.grading import assignments, notebooks
+from dqlab.grading.gradescope import run, wheel
+from tests.support.checkout import Checkout
+
+NAME = "trial-of-the-template"
+BUNDLE = f"_build/coursework/{NAME}/gradescope.zip"
+
+
+@pytest.fixture(scope="module")
+def course(tmp_path_factory):
+    copy = Checkout(tmp_path_factory.mktemp("own"))
+    copy.link_environment()
+    template = (copy / "book/coursework/masters/template/my-assignment.ipynb").read_text("utf8")
+    (copy / f"book/coursework/masters/{NAME}.ipynb").write_text(template.replace("my-assignment", NAME), "utf8")
+    copy.run(f"make assignments NAMES={NAME} TERM=2031")
+    return copy
+
+
+@pytest.fixture
+def home(course, tmp_path):
+    """Gradescope's folder /autograder, before setup.sh has run."""
+    home = tmp_path / "autograder"
+    with zipfile.ZipFile(course / BUNDLE) as archive:
+        archive.extractall(home / "source")
+        shutil.copy(home / "source/run_autograder", home)
+        (home / "run_autograder").chmod(archive.getinfo("run_autograder").external_attr >> 16)
+    (home / "submission").mkdir()
+    users = [{"email": "lovelace@example.org", "id": 1234, "name": "Ada Lovelace"}]
+    (home / "submission_metadata.json").write_text(json.dumps({"users": users}))
+    return home
+
+
+def write_answers(course, path, student="ada"):
+    """Question 1 modifies its argument, question 2 is a number that fits only Ada's data, and question 4 raises."""
+    readings = dqlab.coursework.student("ada", "2031").stream("readings").normal(size=1000)
+    answers = {
+        "q1-answer": "def round_to_grid(x, step):\n    x[:] = (x / step).round() * step\n    return x",
+        "q2-answer": f"measured_mse = {(((4 * readings).round() / 4 - readings) ** 2).mean()}",
+        "q4-answer": "def choose_step(mse):\n    raise ValueError('from the student')",
+    }
+    notebook = nbformat.read(course / f"book/coursework/{NAME}.ipynb", 4)
+    for cell in notebook.cells:
+        cell.source = answers.get(cell.id, cell.source.replace("your-id", student))
+    nbformat.write(notebook, path)
+
+
+def run_script(home, *command):
+    subprocess.run(command, cwd=home, env=os.environ | {"AUTOGRADER_ROOT": str(home)}, check=True)
+
+
+def test_it_is_in_the_book(course, monkeypatch):
+    monkeypatch.setattr(coursework, "ROOT", course.path)
+    monkeypatch.setattr(coursework, "COURSEWORK", course / "book/coursework")
+    assert coursework.assignments()[-2:] == [NAME, "capstone"]
+    assert "one hour; 20 points: 14 by tests, 6 by hand | [](../differential/quantizers" in coursework.row(NAME)
+    assert coursework.describe_required(NAME).endswith("| 4 | 17 |")
+
+
+def test_one_line_solutions_are_taken_out(course):
+    cells = {cell.id: cell.source for cell in notebooks.read((course / f"book/coursework/{NAME}.ipynb").read_bytes())}
+    assert cells["q2-answer"] == "measured_mse = ..."
+    assert cells["q4-answer"].endswith('"""\n    ...')
+
+
+@pytest.fixture
+def results(course, home):
+    """What run_autograder writes. The unpacked wheel and the tests' own packages stand in for setup.sh."""
+    (library,) = home.glob("source/*.whl")
+    shutil.unpack_archive(library, home, "zip")
+    (home / "venv").symlink_to(sys.prefix)
+    write_answers(course, home / "submission/work.ipynb")
+    run_script(home, "bash", "-n", "source/setup.sh")
+    run_script(home, "./run_autograder")
+    return json.loads((home / "results/results.json").read_text())
+
+
+def list_scores(results):
+    return [entry["score"] for entry in results["tests"] if "score" in entry]
+
+
+@pytest.mark.exhaustive
+def test_gradescope_gives_the_points_of_dqlab_grade(course, home, results, tmp_path):
+    course.run(f"make grade SUBMISSIONS={home / 'submission'} OUT={tmp_path / 'marks'}")
+    (local,) = json.loads((tmp_path / "marks/grades.json").read_text())["students"]
+    assert list_scores(results) == [one["points"] for one in local["questions"].values() if not one["manual"]]
+    assert results["score"] == local["by_tests"] and local["flags"] == local["notes"] == []
+
+
+@pytest.mark.slow
+def test_gradescope_grades_the_students_data_and_holds_hidden_results_back(results):
+    text = json.dumps(results)
+    assert list_scores(results) == [6, 3, 0] and results["score"] == 9
+    at_once = [entry for entry in results["tests"] if entry["visibility"] != "after_published"]
+    assert [entry["status"] for entry in at_once] == ["passed", "passed", "failed"]
+    for message in ("modifies its argument", "from the student"):
+        assert message in text and message not in f"{at_once} {results['output']}"
+    assert not [code for code in ("x.tolist()", "step ** 2", "step**2", "checks.close") if code in text]
+
+
+def test_uploads_that_cannot_be_graded_get_a_reason(course, home, tmp_path_factory):
+    def read_refusal():
+        results = run.grade_submission(home, tmp_path_factory.mktemp("scratch"))
+        assert results["score"] == 0 and results["output"].startswith("Not graded")
+        return results["output"]
+
+    assert "is empty" in read_refusal()
+    (home / "submission/work.py").write_text("x = 1")
+    assert "hand in the notebook" in read_refusal()
+    (home / "submission/work.ipynb").write_text("{")
+    assert "not JSON" in read_refusal()
+    shutil.copy(course / "book/coursework/warm-up.ipynb", home / "submission/work.ipynb")
+    assert "belongs to the assignment warm-up" in read_refusal()
+
+
+def test_without_a_wheel_the_other_products_are_written(course, tmp_path, monkeypatch, capsys):
+    root = shutil.copytree(course.path, tmp_path / "course", ignore=shutil.ignore_patterns(".*", "tests", "*.html"))
+    monkeypatch.setattr(wheel, "_has_setuptools", lambda: False)
+    monkeypatch.setenv("PIP_NO_INDEX", "1")
+    monkeypatch.setenv("PIP_FIND_LINKS", str(tmp_path))
+    with pytest.raises(SystemExit) as end:
+        assignments.main([NAME, "--root", str(root)])
+    assert not end.value.code and "it needs a network" in capsys.readouterr().err
+    assert (root / BUNDLE).with_name("handout.html").is_file()
+    assert not (root / BUNDLE).exists(), "the autograder of an older master must not stay"
+
+
+@pytest.mark.exhaustive
+@pytest.mark.skipif(not os.environ.get("DQLAB_TEST_INSTALL"), reason="needs a package index: set DQLAB_TEST_INSTALL=1")
+def test_the_setup_script_installs_all_that_grading_needs(course, home):
+    run_script(home, "python3", "-m", "pip", "--version")  # without pip the script would change the system
+    run_script(home, "bash", "source/setup.sh")
+    for student, score in (("ada", 9), ("grace", 6)):
+        write_answers(course, home / "submission/work.ipynb", student)
+        run_script(home, "./run_autograder")
+        assert json.loads((home / "results/results.json").read_text())["score"] == score
