@@ -7,22 +7,23 @@ points = 14
 
 @test_case(points=0, hidden=False)
 def test_descend_has_the_right_shapes(descend):
-    """Five steps in three dimensions."""
+    """Five steps in three dimensions give the correct shapes and number of bits."""
     import numpy as np
     import dqlab as dq
     from dqlab.coursework import checks
     checks.filled_in(descend=descend)
     small = dq.problems.random_spectrum(4.0, dq.stream(1, 'visible'), n=3)
+    call = 'descend(test_problem, UniformScalar(16, 3), [30] * 5, [0, 0, 0])'
     got = descend(small, dq.quantizers.UniformScalar(16, 3), np.full(5, 30.0), np.zeros(3))
-    assert got is not None, 'descend gave nothing: is a return missing?'
-    assert np.shape(got.iterates) == (6, 3), f'iterates should have shape (6, 3), T + 1 rows, not {np.shape(got.iterates)}'
-    assert np.shape(got.errors) == (5, 3), f'errors should have shape (5, 3), not {np.shape(got.errors)}'
-    assert np.shape(got.outside) == (5,), f'outside should have shape (5,), not {np.shape(got.outside)}'
-    assert got.nbits == 5 * 12, f'five messages of 3 coordinates and 4 bits each are 60 bits, not {got.nbits}'
+    assert got is not None, f'{call}: expected a Descent, found None. Is a return missing?'
+    assert np.shape(got.iterates) == (6, 3), f'{call}.iterates: expected shape (6, 3), found {np.shape(got.iterates)}'
+    assert np.shape(got.errors) == (5, 3), f'{call}.errors: expected shape (5, 3), found {np.shape(got.errors)}'
+    assert np.shape(got.outside) == (5,), f'{call}.outside: expected shape (5,), found {np.shape(got.outside)}'
+    assert got.nbits == 5 * 12, f'{call}.nbits: expected 5 * 12 = 60, found {got.nbits}'
 
 @test_case(points=0, hidden=False)
 def test_descend_keeps_its_own_account(descend):
-    """The server moves by the step size times what arrived, and e_t is what arrived minus what was meant."""
+    """The first step is -eta * q_0, where q_0 = u_0 + errors[0]."""
     import numpy as np
     import dqlab as dq
     from dqlab.coursework import checks
@@ -31,11 +32,11 @@ def test_descend_keeps_its_own_account(descend):
     got = descend(small, dq.quantizers.UniformScalar(16, 3), np.full(5, 30.0), np.zeros(3), memory=0.0)
     eta = 2 / (small.L + small.mu)
     u0 = dq.problems.gradient(small, np.zeros(3))
-    checks.close(got.iterates[1], -eta * (u0 + got.errors[0]), 'the first step, from u_0 and e_0')
+    checks.close(got.iterates[1], -eta * (u0 + got.errors[0]), 'descend(test_problem, UniformScalar(16, 3), [30] * 5, [0, 0, 0], memory=0).iterates[1], compared with -eta * (u_0 + errors[0])')
 
 @test_case(points=0, hidden=False)
 def test_descend_reports_and_changes_nothing(descend):
-    """A range that is too small for one step, and arguments that stay as they are."""
+    """A clipped input is recorded in outside, and x0 is unchanged."""
     import numpy as np
     import dqlab as dq
     from dqlab.coursework import checks
@@ -43,23 +44,25 @@ def test_descend_reports_and_changes_nothing(descend):
     small = dq.problems.random_spectrum(4.0, dq.stream(1, 'visible'), n=3)
     start, ranges = (small.minimiser + 5.0, np.array([0.001, 900.0, 900.0]))
     kept = start.copy()
+    call = 'descend(test_problem, UniformScalar(16, 3), [0.001, 900, 900], x0)'
     got = descend(small, dq.quantizers.UniformScalar(16, 3), ranges, start)
-    assert np.array_equal(start, kept), 'descend changes x0: begin with a copy, and write x = x - ... instead of x -= ...'
-    assert list(map(bool, got.outside)) == [True, False, False], f"only the first input is out of range here, so outside should be True, False, False, not {', '.join((str(bool(out)) for out in got.outside))}"
+    assert np.array_equal(start, kept), f'x0 after {call}: expected the unchanged {kept}, found {start}. Work on a copy of x0.'
+    assert list(map(bool, got.outside)) == [True, False, False], f'{call}.outside: expected [True, False, False], found {list(map(bool, got.outside))}'
 
 @test_case(points=0, hidden=False)
 def test_descend_remembers_its_share(descend):
-    """The second step with half a memory: the worker thinks at z, and the share is in both of its lines."""
+    """With memory 0.5, the iterates and errors imply the correct input u_1."""
     import numpy as np
     import dqlab as dq
     from dqlab.coursework import checks
     checks.filled_in(descend=descend)
     small = dq.problems.random_spectrum(4.0, dq.stream(1, 'visible'), n=3)
+    call = 'descend(test_problem, UniformScalar(16, 3), [30] * 5, [0, 0, 0], memory=0.5)'
     got = descend(small, dq.quantizers.UniformScalar(16, 3), np.full(5, 30.0), np.zeros(3), memory=0.5)
     eta, owed = (2 / (small.L + small.mu), 0.5 * got.errors[0])
     sent = (got.iterates[1] - got.iterates[2]) / eta - got.errors[1]
     right = dq.problems.gradient(small, got.iterates[1] + eta * owed) - owed
     at_server = dq.problems.gradient(small, got.iterates[1]) - owed
-    assert not np.allclose(sent, at_server), "the gradient of step 1 is taken at the server's iterate, not at z"
-    assert np.allclose(sent, right), "u_1 is not the gradient at z_1 less theta e_0: is theta in both of the worker's lines, and the sign right?"
+    assert not np.allclose(sent, at_server), f"u_1 in {call}: expected {right}, found {sent}. Take the gradient at z_1, not at the server's iterate."
+    assert np.allclose(sent, right), f'u_1 in {call}: expected {right}, found {sent}. Check theta and the signs in both z_t and u_t.'
 

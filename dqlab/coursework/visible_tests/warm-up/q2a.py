@@ -7,18 +7,18 @@ points = 7
 
 @test_case(points=0, hidden=False)
 def test_q2a_four_levels(encode, decode):
-    """Four levels on [-2, 2]."""
+    """The codes and midpoints of four cells on [-2, 2] are correct."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(encode=encode, decode=decode)
     codes = encode(np.array([-2.0, -1.1, -0.9, 0.1, 1.7, 2.0]), 4, 2.0)
-    checks.close(codes, [0, 0, 1, 2, 3, 3], 'the codes of -2, -1.1, -0.9, 0.1, 1.7 and 2 with four levels on [-2, 2]')
-    assert np.asarray(codes).dtype.kind in 'iu', 'codes should be integers'
-    checks.close(decode(np.array([0, 1, 2, 3]), 4, 2.0), [-1.5, -0.5, 0.5, 1.5], 'the middles of four cells on [-2, 2]')
+    checks.close(codes, [0, 0, 1, 2, 3, 3], 'encode([-2, -1.1, -0.9, 0.1, 1.7, 2], 4, 2.0)')
+    assert np.asarray(codes).dtype.kind in 'iu', f'encode([-2, -1.1, -0.9, 0.1, 1.7, 2], 4, 2.0): expected an integer dtype, found {np.asarray(codes).dtype}'
+    checks.close(decode(np.array([0, 1, 2, 3]), 4, 2.0), [-1.5, -0.5, 0.5, 1.5], 'decode([0, 1, 2, 3], 4, 2.0)')
 
 @test_case(points=0, hidden=False)
 def test_q2a_refuses_outside(encode):
-    """What is outside the range is refused, NaN too, and the vector stays as it was."""
+    """encode rejects invalid coordinates, and does not modify its argument."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(encode=encode)
@@ -27,8 +27,8 @@ def test_q2a_refuses_outside(encode):
             encode(np.array([0.5, bad]), 4, 2.0)
         except ValueError:
             continue
-        raise AssertionError(f'{bad} is not in [-2, 2]: encode should raise ValueError')
+        raise AssertionError(f'encode([0.5, {bad}], 4, 2.0): expected ValueError, found no exception')
     u = np.array([0.5, -1.0])
     encode(u, 4, 2.0)
-    assert np.array_equal(u, [0.5, -1.0]), 'encode changes the vector that it is given'
+    assert np.array_equal(u, [0.5, -1.0]), f'u after encode(u, 4, 2.0): expected the unchanged [0.5, -1.0], found {u.tolist()}'
 

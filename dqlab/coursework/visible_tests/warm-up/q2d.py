@@ -7,19 +7,19 @@ points = 4
 
 @test_case(points=0, hidden=False)
 def test_q2d_coin(snr):
-    """A signal that is quantized without any error but a half."""
+    """An error of half the signal gives an SNR of about 6 dB."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(snr=snr)
-    checks.close(snr(np.array([1.0, -1.0, 1.0]), 2, 1.0), 20 * np.log10(2), 'the SNR of +1 and -1 that are decoded as +1/2 and -1/2')
+    checks.close(snr(np.array([1.0, -1.0, 1.0]), 2, 1.0), 20 * np.log10(2), 'snr([1, -1, 1], 2, 1.0)')
 
 @test_case(points=0, hidden=False)
 def test_q2d_curve(decibels, slope):
-    """The curve has ten points, and the slope is that of its last five."""
+    """decibels has ten entries, and slope agrees with the last five."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(decibels=decibels, slope=slope)
-    assert np.shape(decibels) == (10,), f'decibels should have shape (10,), not {np.shape(decibels)}'
+    assert np.shape(decibels) == (10,), f'decibels: expected shape (10,), found {np.shape(decibels)}'
     rise = (decibels[9] - decibels[5]) / 4
-    assert abs(slope - rise) < 0.2, f'from 6 to 10 bits your curve rises by {rise:.2f} dB a bit, and slope is {float(slope):.2f}'
+    assert abs(slope - rise) < 0.2, f'slope: expected about {rise:.2f}, the mean increase per bit of your decibels from R = 6 to 10, found {float(slope):.2f}'
 

@@ -7,22 +7,22 @@ points = 4
 
 @test_case(points=0, hidden=False)
 def test_q5a_fine(hill, D, eta, quantized_descent):
-    """With very many levels it is gradient descent."""
+    """With 2**24 cells, the distances are those of exact gradient descent."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(quantized_descent=quantized_descent)
     found = quantized_descent(hill, 2 ** 24, np.full(12, hill.L * D), eta)
-    assert found is not None and found is not ..., 'quantized_descent gave nothing: is a return missing?'
-    assert np.shape(found) == (13,), f'twelve steps have thirteen distances, not shape {np.shape(found)}'
+    assert found is not None and found is not ..., f'quantized_descent(hill, 2**24, np.full(12, hill.L * D), eta): expected an array, found {found}. Is a return missing?'
+    assert np.shape(found) == (13,), f'quantized_descent(hill, 2**24, np.full(12, hill.L * D), eta): expected shape (13,), found {np.shape(found)}'
     x, right = (np.zeros(hill.dim), [D])
     for _ in range(12):
         x = x - eta * (hill.gram @ x - hill.moment)
         right.append(np.linalg.norm(x - hill.minimiser))
-    checks.close(found, right, 'the distances with 2**24 levels', rtol=0.01)
+    checks.close(found, right, 'quantized_descent(hill, 2**24, np.full(12, hill.L * D), eta)', rtol=0.01)
 
 @test_case(points=0, hidden=False)
 def test_q5a_notices(hill, D, eta, quantized_descent):
-    """A gradient outside the range is noticed."""
+    """A gradient outside the range raises ValueError."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(quantized_descent=quantized_descent)
@@ -30,11 +30,11 @@ def test_q5a_notices(hill, D, eta, quantized_descent):
         quantized_descent(hill, 64, np.full(3, 0.01 * hill.L * D), eta)
     except ValueError:
         return
-    raise AssertionError('with a range a hundred times too small, encode should raise a ValueError: does it see the gradient?')
+    raise AssertionError('quantized_descent(hill, 64, np.full(3, 0.01 * hill.L * D), eta): expected ValueError, found no exception. Does encode get the unclipped gradient?')
 
 @test_case(points=0, hidden=False)
 def test_q5a_two_levels(hill, D, eta, quantized_descent):
-    """Two steps with two levels: each coordinate moves by half of the step's own range."""
+    """Two steps with two cells use two different ranges."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(quantized_descent=quantized_descent)
@@ -45,6 +45,6 @@ def test_q5a_two_levels(hill, D, eta, quantized_descent):
     try:
         found = quantized_descent(hill, 2, ranges, eta)
     except ValueError as refusal:
-        raise AssertionError(f'here no gradient is outside the range of its own step, and your descent says: {refusal}') from None
-    checks.close(found, right, 'the distances with 2 levels and another range in each step')
+        raise AssertionError(f'quantized_descent(hill, 2, np.array([2, 90]) * hill.L * D, eta): expected three distances, found {refusal!r}. Does step t use ranges[t]?') from None
+    checks.close(found, right, 'quantized_descent(hill, 2, np.array([2, 90]) * hill.L * D, eta)')
 
