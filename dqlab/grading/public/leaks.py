@@ -1,4 +1,4 @@
-"""Find solutions and hidden tests in files, under any name and inside archives.
+"""Find solutions, hidden tests and exams in files, under any name and inside archives.
 
 Texts are compared by their letters and digits alone, so markup, escapes and spacing hide nothing.
 """
@@ -18,6 +18,8 @@ SHORTEST_LINE = 24  # letters and digits; shorter lines occur everywhere
 FEWEST_LINES = 3  # unless a solution has fewer: the library shares a line or two with many
 BINARY = {".woff", ".woff2", ".ttf", ".png", ".ico", ".mo", ".po", ".inv"}
 MASTER_CELL = re.compile(r'"# BEGIN (SOLUTION|TESTS)\b')
+# An exam's source, or the title of one of its pages. Chromium copies an ASCII title into a PDF as plain text.
+EXAM = re.compile(r"\n#### Solution\s*\n(?s:.*?)\n#### Rubric\s+- \d+: |, dqlab exam of \d+ points")
 IMPORT = re.compile(r"\s*(from \S+ )?import ")
 split_words = re.compile(r"[^\W_]+").findall
 
@@ -91,12 +93,14 @@ def read_texts(path: Path, content: bytes | None = None) -> Iterator[tuple[str, 
 
 
 def find_leaks(files: dict[str, bytes], secrets: dict[str, set[str]]) -> list[str]:
-    """Describe the files that are masters, or have at least half of a solution or of a question's hidden tests."""
+    """Describe masters, exams, and files with at least half of a solution or of a question's hidden tests."""
     found = []
     for path, content in files.items():
         for name, text in read_texts(Path(path), content):
             if '"cell_type"' in text and MASTER_CELL.search(text) and text.lstrip().startswith("{"):
                 found.append(f"{name} is a master")
+            elif EXAM.search(text):
+                found.append(f"{name} is an exam")
             elif leaked := _find_questions(normalise(text), secrets):
                 more = f" and {len(leaked) - 1} more" if len(leaked) > 1 else ""
                 found.append(f"{name} gives away {leaked[0]}{more}")
