@@ -7,22 +7,23 @@ points = 5
 
 @test_case(points=0, hidden=False)
 def test_rule_example(rule_of_thumb):
-    """The rule on a small example and on zero."""
+    """A small example, and the zero vector."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(rule_of_thumb=rule_of_thumb)
+    call = 'rule_of_thumb([4, -2, 1, -1])'
     found = rule_of_thumb(np.array([4.0, -2.0, 1.0, -1.0]))
-    assert isinstance(found, tuple) and len(found) == 2, 'return two things: s and kept'
+    assert isinstance(found, tuple) and len(found) == 2, f'{call}: expected a tuple (s, kept), found {found!r}'
     s, kept = found
-    assert np.array_equal(kept, [True, True, False, False]) and abs(s - 3) < 1e-12, '0.75 times the mean is 1.5 here: 4 and 2 are kept, at level 3'
+    assert np.array_equal(kept, [True, True, False, False]) and abs(s - 3) < 1e-12, f'{call}: expected (3.0, [True, True, False, False]), found ({s}, {kept}). The threshold is 1.5.'
     s, kept = rule_of_thumb(np.zeros(4))
-    assert s == 0 and (not np.any(kept)), 'for a zero vector s is 0 and nothing is kept'
+    assert s == 0 and (not np.any(kept)), f'rule_of_thumb([0, 0, 0, 0]): expected (0.0, [False, False, False, False]), found ({s}, {kept})'
 
 @test_case(points=0, hidden=False)
 def test_answers_are_numbers(my_factor, rule_loss):
-    """The two numbers are plausible."""
+    """Both numbers lie in a plausible range. Their values are not checked here."""
     from dqlab.coursework import checks
     checks.filled_in(my_factor=my_factor, rule_loss=rule_loss)
-    assert isinstance(my_factor, (int, float)) and 0.1 < my_factor < 10, 'my_factor should be a number, not far from 1'
-    assert isinstance(rule_loss, (int, float)) and rule_loss >= 1, 'rule_loss is a ratio of errors: nothing is below the least one'
+    assert isinstance(my_factor, (int, float)) and 0.1 < my_factor < 10, f'my_factor: expected a float between 0.1 and 10, found {my_factor!r}'
+    assert isinstance(rule_loss, (int, float)) and rule_loss >= 1, f'rule_loss: expected a float of at least 1, found {rule_loss!r}'
 

@@ -7,10 +7,10 @@ points = 5
 
 @test_case(points=0, hidden=False)
 def test_small_counts(sparse_bits, round_bits):
-    """Counts that can be made by hand."""
+    """Three small examples that you can check by hand."""
     from dqlab.coursework import checks
     checks.filled_in(sparse_bits=sparse_bits, round_bits=round_bits)
-    assert sparse_bits(3, 1) == 37, 'd = 3, j = 1: two bits for j, two for one of three places, a sign and 32'
-    assert sparse_bits(3, 0) == 34, 'with no symbols there is nothing to rank and no sign, but j and the scale are sent'
-    assert tuple(round_bits(10, [2, 3], 4)) == (94, 50), 'two workers with 2 and 3 of 10 coordinates send 46 + 48 bits, the server 50'
+    assert sparse_bits(3, 1) == 37, f'sparse_bits(3, 1): expected 37, found {sparse_bits(3, 1)}. The four fields have 2, 2, 1 and 32 bits.'
+    assert sparse_bits(3, 0) == 34, f'sparse_bits(3, 0): expected 34, found {sparse_bits(3, 0)}. The four fields have 2, 0, 0 and 32 bits.'
+    assert tuple(round_bits(10, [2, 3], 4)) == (94, 50), f'round_bits(10, [2, 3], 4): expected (94, 50), found {round_bits(10, [2, 3], 4)}. The workers send 46 and 48 bits.'
 

@@ -7,22 +7,23 @@ points = 10
 
 @test_case(points=0, hidden=False)
 def test_three_steps(qrda):
-    """Three steps with one worker and one coordinate, by hand."""
+    """Three steps with one worker and one coordinate."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(qrda=qrda)
 
     def same(v):
         return v
-    pulls = [-1.0, 0.0, 0.0]
-    x = qrda(lambda m, x, t: np.array([pulls[t - 1]]), [same], same, 1, 3, 1.0, 0.25, 1.0, np.inf)
-    assert np.shape(x) == (4, 1), 'return x_1, ..., x_{T+1}: T + 1 rows'
-    assert x[0, 0] == 0, 'x_1 is 0'
-    assert np.allclose(x[:, 0], [0, 0.375, 0.25, 0.125]), f'the weight should be 0, 0.375, 0.25, 0.125, not {np.round(x[:, 0], 3)}'
+    slopes = [-1.0, 0.0, 0.0]
+    x = qrda(lambda m, x, t: np.array([slopes[t - 1]]), [same], same, 1, 3, 1.0, 0.25, 1.0, np.inf)
+    call = 'qrda(dim=1, steps=3, stepsize=1, penalty=0.25, delta=1) with exact links and one worker whose gradients are -1, 0, 0'
+    assert np.shape(x) == (4, 1), f'{call}: expected shape (4, 1), found {np.shape(x)}'
+    assert x[0, 0] == 0, f'{call}: expected x_1 = 0, found {x[0, 0]}'
+    assert np.allclose(x[:, 0], [0, 0.375, 0.25, 0.125]), f'{call}: expected [0, 0.375, 0.25, 0.125], found {x[:, 0]}'
 
 @test_case(points=0, hidden=False)
 def test_two_workers_and_a_downlink(qrda):
-    """Three steps of two workers, by hand; everybody decodes half of what the server sends."""
+    """Three steps with two workers, and a downlink that halves its input."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(qrda=qrda)
@@ -32,13 +33,13 @@ def test_two_workers_and_a_downlink(qrda):
 
     def half(v):
         return v / 2
-    pulls = [-4.0, 0.0, 4.0]
-    x = qrda(lambda m, x, t: np.array([pulls[t - 1] * (m == 0)]), [same, same], half, 1, 3, 1.0, 0.25, 1.0)
-    assert np.allclose(x[:, 0], [0, 0.375, 0.25, 0]), f"all decode -1, 0 and 1 in these steps, so the weight should be 0, 0.375, 0.25, 0, not {np.round(x[:, 0], 3)}: is it the mean that is sent, the decoded vector that counts, and RDA's step?"
+    slopes = [-4.0, 0.0, 4.0]
+    x = qrda(lambda m, x, t: np.array([slopes[t - 1] * (m == 0)]), [same, same], half, 1, 3, 1.0, 0.25, 1.0)
+    assert np.allclose(x[:, 0], [0, 0.375, 0.25, 0]), f'qrda(dim=1, steps=3, stepsize=1, penalty=0.25, delta=1) with two workers whose gradients are -4, 0, 4 and 0, 0, 0, and downlink(v) = v / 2: expected [0, 0.375, 0.25, 0], found {x[:, 0]}. The replies should be -1, 0, 1, and the update that of RDA.'
 
 @test_case(points=0, hidden=False)
 def test_box_and_average(qrda):
-    """The box holds, and two workers are averaged."""
+    """With constant gradients, the iterates stay in the box and reach a corner."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(qrda=qrda)
@@ -46,16 +47,17 @@ def test_box_and_average(qrda):
     def same(v):
         return v
     x = qrda(lambda m, x, t: np.array([-2.0 * m, 1.0]), [same, same], same, 2, 30, 1.0, 0.1, 1.0, 0.5)
-    assert np.abs(x).max() <= 0.5, 'no weight should leave the box'
-    assert np.allclose(x[-1], [0.5, -0.5]), 'two constant pulls should end in a corner of the box'
+    call = 'qrda(dim=2, steps=30, stepsize=1, penalty=0.1, delta=1, radius=0.5) with exact links and two workers whose gradients are [0, 1] and [-2, 1]'
+    assert np.abs(x).max() <= 0.5, f'{call}: expected magnitudes of at most 0.5, found {np.abs(x).max()}'
+    assert np.allclose(x[-1], [0.5, -0.5]), f'{call}: expected the last iterate [0.5, -0.5], found {x[-1]}'
 
 @test_case(points=0, hidden=False)
 def test_every_worker_has_its_link(qrda):
-    """Worker 0 is heard, and worker 1's link is broken."""
+    """Each worker uses its own uplink."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(qrda=qrda)
     links = [lambda v: v, lambda v: 0 * v]
     x = qrda(lambda m, x, t: np.array([-2.0 * (m == 0), -2.0 * (m == 1)]), links, lambda v: v, 2, 2, 1.0, 0.25, 1.0)
-    assert x[-1, 0] > 0 and x[-1, 1] == 0, "worker m's gradient should go through uplinks[m]"
+    assert x[-1, 0] > 0 and x[-1, 1] == 0, f'qrda(dim=2, steps=2, stepsize=1, penalty=0.25, delta=1) with two workers whose gradients are [-2, 0] and [0, -2], and uplinks[1](v) = 0: expected the last iterate [0.621, 0], found {x[-1]}. Worker m must use uplinks[m].'
 

@@ -7,23 +7,23 @@ points = 4
 
 @test_case(points=0, hidden=False)
 def test_plausible(silent, missed):
-    """Both answers are numbers that can be."""
+    """Both answers have the correct type and lie in a plausible range."""
     from dqlab.coursework import checks
     checks.filled_in(silent=silent, missed=missed)
-    assert isinstance(silent, float) and 0 < silent < 1, 'silent should be a float between 0 and 1'
-    assert isinstance(missed, int) and 0 <= missed <= 40, 'missed should be an int, a number of weights'
+    assert isinstance(silent, float) and 0 < silent < 1, f'silent: expected a float between 0 and 1, found {silent!r}'
+    assert isinstance(missed, int) and 0 <= missed <= 40, f'missed: expected a Python int from 0 to 40, found {missed!r}'
 
 @test_case(points=0, hidden=False)
 def test_silence(silent, missed, qrda, full_gradient, threshold):
-    """Your own machine: with a penalty 1 % below silent something moves, with 1 % more nothing does."""
+    """Your qrda leaves zero for a penalty 1% below `silent`, but not for one 1% above."""
     from dqlab.coursework import checks
     checks.filled_in(silent=silent, missed=missed)
-    assert missed > 0, 'the machine falls silent before the end: at this penalty the best model is not 0'
+    assert missed > 0, f'missed: expected at least 1, found {missed}. Count the nonzero weights of the minimiser of F, not those of QRDA.'
     try:
         checks.filled_in(qrda=qrda)
     except AssertionError:
         return
     for factor, moves in ((0.99, True), (1.01, False)):
         x = qrda(full_gradient, 4 * [threshold], threshold, 40, 5, 0.5, factor * silent, 0.001)
-        assert x.any() == moves, f"with the penalty {factor} * silent your qrda {('stays at 0' if moves else 'moves')}"
+        assert x.any() == moves, f"qrda(full_gradient, ..., steps=5, penalty={factor} * silent): expected {('some' if moves else 'no')} nonzero weights, found {x.any(axis=0).sum()}"
 

@@ -7,11 +7,11 @@ points = 4
 
 @test_case(points=0, hidden=False)
 def test_at_once(first_sent):
-    """If both coordinates are nearly equal, both are sent at once; 0.45 and 0.4 of the larger one, by hand."""
+    """Three examples in which the second coordinate is sent in step 1 or 2."""
     from dqlab.coursework import checks
     checks.filled_in(first_sent=first_sent)
-    assert isinstance(first_sent(1.0, 0.9), int), 'return an int'
-    assert first_sent(1.0, 0.9) == 1, 'with a = 0.9 B both coordinates are kept in the first step already'
-    assert first_sent(1.0, 0.45) == 1, 'the best three values of (1, 0.45) keep both coordinates, in the first step already'
-    assert first_sent(1.0, 0.4) == 2, 'the best three values of (1, 0.4) keep the first coordinate alone, those of (1, 0.8) both'
+    assert isinstance(first_sent(1.0, 0.9), int), f'first_sent(1.0, 0.9): expected a Python int, found {first_sent(1.0, 0.9)!r}'
+    assert first_sent(1.0, 0.9) == 1, f'first_sent(1.0, 0.9): expected 1, found {first_sent(1.0, 0.9)}. Steps are counted from 1.'
+    assert first_sent(1.0, 0.45) == 1, f'first_sent(1.0, 0.45): expected 1, found {first_sent(1.0, 0.45)}. The quantizer keeps both coordinates of (1, 0.45).'
+    assert first_sent(1.0, 0.4) == 2, f'first_sent(1.0, 0.4): expected 2, found {first_sent(1.0, 0.4)}. The quantizer keeps one coordinate of (1, 0.4), and both of (1, 0.8).'
 
