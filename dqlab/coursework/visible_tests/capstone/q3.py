@@ -7,13 +7,14 @@ points = 10
 
 @test_case(points=0, hidden=False)
 def test_q3_kinds(experiment, messages, counted_bits):
-    """Numbers, messages and a count come back."""
+    """The three functions return an array, a list of messages and a positive count."""
     import numpy as np
     import dqlab as dq
     numbers = np.asarray(experiment(1), dtype=float)
-    assert numbers.ndim == 1 and numbers.size >= 2, f'experiment(1) should give an array of shape (m,), m >= 2, not {numbers.shape}'
+    assert numbers.ndim == 1 and numbers.size >= 2, f'experiment(1): expected an array of shape (m,) with m >= 2, found {experiment(1)!r:.200}'
     sent = messages(1)
-    assert isinstance(sent, list) and sent, 'messages(1) should be a list with at least one message'
-    assert all((isinstance(m, dq.bits.Message) for m in sent)), 'messages(1) should hold dq.bits.Message only'
-    assert counted_bits(1) > 0, 'counted_bits(1) should be a number of bits'
+    assert isinstance(sent, list) and sent, f'messages(1): expected a nonempty list, found {sent!r:.200}'
+    assert all((isinstance(m, dq.bits.Message) for m in sent)), f'messages(1): expected only items of type dq.bits.Message, found {sorted({type(m).__name__ for m in sent})}'
+    count = counted_bits(1)
+    assert count is not None and count > 0, f'counted_bits(1): expected a positive number, found {count!r}'
 
