@@ -12,5 +12,5 @@ def test_q10_first_target(encode_low_rank, decode_low_rank, gradient):
     from dqlab.coursework import checks
     checks.filled_in(encode_low_rank=encode_low_rank, decode_low_rank=decode_low_rank)
     gap = coursework.score_codec(encode_low_rank, decode_low_rank, gradient, 6272).gap
-    assert gap <= 0, f'the gap is {gap:.1f} dB, and the first target is 0 dB'
+    assert gap <= 0, f'score_codec(encode_low_rank, decode_low_rank, gradient, 6272): expected a gap of at most 0 dB, found {gap:.2f} dB'
 

@@ -13,9 +13,10 @@ def test_q2_example(rotate, rotate_back):
     from dqlab.coursework import checks
     checks.filled_in(rotate=rotate, rotate_back=rotate_back)
     x, signs = (np.array([1.0, 2, 3, 4]), np.array([[1, -1, 1, 1], [1, 1, -1, 1]]))
+    one_round = 'rotate([1, 2, 3, 4], [[1, -1, 1, 1]])'
     with coursework.forbid_library():
-        checks.close(rotate(x, signs[:1]), [3, 1, -4, 2], 'one round on (1, 2, 3, 4)')
-        checks.close(x, [1, 2, 3, 4], 'the argument x after the call')
-        checks.close(rotate(x, signs), [5, 2, -1, 0], 'two rounds on (1, 2, 3, 4)')
-        checks.close(rotate_back(np.array([5.0, 2, -1, 0]), signs), x, 'rotate_back of two rounds')
+        checks.close(rotate(x, signs[:1]), [3, 1, -4, 2], one_round)
+        checks.close(x, [1, 2, 3, 4], f'the argument x after {one_round}')
+        checks.close(rotate(x, signs), [5, 2, -1, 0], 'rotate([1, 2, 3, 4], [[1, -1, 1, 1], [1, 1, -1, 1]])')
+        checks.close(rotate_back(np.array([5.0, 2, -1, 0]), signs), x, 'rotate_back([5, 2, -1, 0], [[1, -1, 1, 1], [1, 1, -1, 1]])')
 

@@ -14,12 +14,14 @@ def test_q4_example(encode_eden, decode_eden):
     checks.filled_in(encode_eden=encode_eden, decode_eden=decode_eden)
     x, levels = (np.array([40.0, -10, 20, -50, 10]), np.array([-1.5, -0.5, 0.5, 1.5]))
     sent, known = ((x, levels, lambda v: np.roll(v, 1)), (5, levels, lambda v: np.roll(v, -1)))
+    call = 'encode_eden([40, -10, 20, -50, 10], [-1.5, -0.5, 0.5, 1.5], cyclic_shift)'
+    output = f'decode_eden({call}, ...)'
     message, decoded = coursework.round_trip(encode_eden, decode_eden, sent, known)
-    assert decoded.shape == (5,), f'expected shape (5,), got {decoded.shape}'
+    assert decoded.shape == (5,), f'{output}: expected shape (5,), found {decoded.shape}'
     ratio = decoded @ x / (x @ x)
-    assert abs(ratio - 1) < 1e-05, f'the unbiased scale gives <Q(x), x> = |x|^2, but yours gives {ratio:.4f} |x|^2'
-    checks.close(decoded / decoded[4], [3, -1, 1, -3, 1], 'the direction of Q(x)', rtol=1e-05)
-    assert len(message) <= 6, f'the message has {len(message)} bytes, and 6 are allowed'
+    assert abs(ratio - 1) < 1e-05, f'{output}: expected <Q(x), x> / <x, x> = 1, found {ratio:.6f}. Do you use the unbiased scale?'
+    checks.close(decoded / decoded[4], [3, -1, 1, -3, 1], f'{output}, divided by its last entry', rtol=1e-05)
+    assert len(message) <= 6, f'{call}: expected at most 6 bytes, found {len(message)}'
 
 @test_case(points=0, hidden=False)
 def test_q4_zero(encode_eden, decode_eden):
@@ -30,5 +32,5 @@ def test_q4_zero(encode_eden, decode_eden):
     checks.filled_in(encode_eden=encode_eden, decode_eden=decode_eden)
     levels = np.array([-1.0, 1.0])
     _, decoded = coursework.round_trip(encode_eden, decode_eden, (np.zeros(3), levels, np.flip), (3, levels, np.flip))
-    checks.close(decoded, np.zeros(3), 'the decoded zero vector', atol=0)
+    checks.close(decoded, np.zeros(3), 'decode_eden(encode_eden([0, 0, 0], [-1, 1], np.flip), ...)', atol=0)
 

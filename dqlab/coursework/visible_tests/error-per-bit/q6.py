@@ -15,7 +15,7 @@ def test_q6_arrives(encode_symbols, decode_symbols):
     table = np.array([50000, 15535, 1])
     for symbols in (np.array([0, 0, 1]), np.array([2, 2, 2, 0, 1, 2]), np.zeros(0, int)):
         message, decoded = coursework.round_trip(encode_symbols, decode_symbols, (symbols, table), (len(symbols), table))
-        assert np.array_equal(decoded, symbols), f'{len(symbols)} symbols from a table of {len(table)} do not arrive unchanged'
+        assert np.array_equal(decoded, symbols), f'decode_symbols(encode_symbols({symbols.tolist()}, {table.tolist()}), ...): expected {symbols}, found {decoded}'
 
 @test_case(points=0, hidden=False)
 def test_q6_short(encode_symbols, decode_symbols):
@@ -25,7 +25,8 @@ def test_q6_short(encode_symbols, decode_symbols):
     from dqlab.coursework import checks
     checks.filled_in(encode_symbols=encode_symbols, decode_symbols=decode_symbols)
     table, symbols = (np.array([62259, 3277]), (np.arange(2000) % 20 == 7).astype(int))
+    call = 'encode_symbols((np.arange(2000) % 20 == 7).astype(int), [62259, 3277])'
     message, decoded = coursework.round_trip(encode_symbols, decode_symbols, (symbols, table), (len(symbols), table))
-    assert np.array_equal(decoded, symbols), f'{len(symbols)} symbols from a table of {len(table)} do not arrive unchanged'
-    assert len(message) <= 80, f'I is 573 bits, so all points need at most 80 bytes; you use {len(message)}'
+    checks.close(decoded, symbols, f'decode_symbols({call}, ...)', rtol=0, atol=0)
+    assert len(message) <= 80, f'{call}: expected at most 80 bytes, found {len(message)}. The information content is 573 bits.'
 

@@ -13,7 +13,7 @@ def test_q8_first_target(encode_gradient, decode_gradient, gradient):
     checks.filled_in(encode_gradient=encode_gradient, decode_gradient=decode_gradient)
     scores = [coursework.score_codec(encode_gradient, decode_gradient, gradient, size) for size in (6272, 12544)]
     gap = (scores[0].gap + scores[1].gap) / 2
-    assert gap <= 10, f'the mean gap is {gap:.1f} dB, and the first target is 10 dB'
+    assert gap <= 10, f'score_codec(encode_gradient, decode_gradient, gradient, budget) at 6272 and 12544 bytes: expected a mean gap of at most 10 dB, found {gap:.2f} dB'
 
 @test_case(points=0, hidden=False)
 def test_q8_zero(encode_gradient, decode_gradient):
@@ -23,7 +23,8 @@ def test_q8_zero(encode_gradient, decode_gradient):
     from dqlab.coursework import checks
     checks.filled_in(encode_gradient=encode_gradient, decode_gradient=decode_gradient)
     zeros = np.zeros((784, 64))
+    call = 'encode_gradient(np.zeros((784, 64)), 6272)'
     message, decoded = coursework.round_trip(encode_gradient, decode_gradient, (zeros, 6272), ())
-    checks.close(decoded, zeros, 'the decoded zero matrix', atol=0)
-    assert len(message) <= 6272, f'the zero matrix takes {len(message)} bytes'
+    checks.close(decoded, zeros, f'decode_gradient({call})', atol=0)
+    assert len(message) <= 6272, f'{call}: expected at most 6272 bytes, found {len(message)}'
 
