@@ -1,24 +1,26 @@
-"""A first contestant: three letters a coordinate, drawn so that the mean is right."""
+"""A first entry: unbiased random rounding of each coordinate to -bound, 0 or bound."""
 
 import dqlab as dq
 import numpy as np
 
 
 class MyQuantizer:
-    # True: the mean of decode(encode(x)) is x, which is tested. False: error feedback.
+    # True declares that the decoded vector has the mean x, which is tested.
+    # False allows a bias, and turns on error feedback.
     unbiased = True
 
     def __init__(self, dim, bound):
         self.dim, self.bound = dim, bound
-        # Every message has so many bits. Leave this out if yours vary.
+        # The length of every message, in bits. Omit it if the lengths vary.
         self.nbits = dq.bits.radix_bits(dim, 3)
 
     def encode(self, x, rng):
-        # A coordinate becomes plus or minus bound with chance |x_i| / bound, else 0.
+        # Keep coordinate i with probability |x_i| / bound.
         kept = rng.random(self.dim) < np.abs(x) / self.bound
-        letters = np.where(kept, np.where(x < 0, 2, 1), 0)
-        return dq.bits.pack_radix(letters, 3)  # a dqlab.bits.Message
+        # The symbols 0, 1 and 2 stand for 0, +bound and -bound.
+        symbols = np.where(kept, np.where(x < 0, 2, 1), 0)
+        return dq.bits.pack_radix(symbols, 3)  # a dq.bits.Message, in base 3
 
     def decode(self, message):
-        letters = dq.bits.unpack_radix(message, self.dim, 3)
-        return self.bound * np.array([0.0, 1.0, -1.0])[letters]
+        symbols = dq.bits.unpack_radix(message, self.dim, 3)
+        return self.bound * np.array([0.0, 1.0, -1.0])[symbols]
