@@ -8,9 +8,10 @@ import numpy as np
 from scipy.stats import norm
 
 from .._aliases import MOVED  # noqa: F401  (released here)
+from .mismatch import describe_mismatch
 
 
-def close(got, expected, name, rtol=1e-7, atol=1e-9):
+def close(got, expected, name, rtol=1e-7, atol=1e-9, reveal=True):
     """Assert that `got` is `expected`, number by number.
 
     Parameters
@@ -21,11 +22,13 @@ def close(got, expected, name, rtol=1e-7, atol=1e-9):
         What it is, for the message.
     rtol, atol : float
         Tolerances, as in ``numpy.allclose``.
+    reveal : bool
+        Whether ``grader.check`` shows the expected value. Turn it off if that value is the answer. Feedback never shows it.
 
     Raises
     ------
     AssertionError
-        With what is wrong: missing, not numbers, of another shape, not finite, or which entry is furthest off. The right number is not given away.
+        With what is wrong: missing, not numbers, of another shape, not finite, or which entry is the first to differ.
 
     Examples
     --------
@@ -36,6 +39,16 @@ def close(got, expected, name, rtol=1e-7, atol=1e-9):
     ...
     AssertionError: the rate is None: is something still missing, or a return?
     """
+    try:
+        _compare(got, expected, name, rtol, atol)
+    except AssertionError as error:
+        if reveal:
+            # A note is no part of the message, which is all that the grader passes on.
+            error.add_note(describe_mismatch(got, expected, name, rtol, atol))
+        raise
+
+
+def _compare(got, expected, name, rtol, atol):
     assert got is not None and got is not ..., f"{name} is {got}: is something still missing, or a return?"
     try:
         found, wanted = np.asarray(got, dtype=float), np.asarray(expected, dtype=float)

@@ -1,0 +1,67 @@
+"""Otter's checker, with reports that name each mistake once and show no source of the tests."""
+
+import html
+import re
+import sys
+import textwrap
+import traceback
+from unittest import mock
+
+import otter
+from otter.test_files import ExceptionTestFile
+
+_OTTER_PREFIX = "❌ Test case failed\n"
+_UNANSWERED = re.compile(r"(\w+) is not filled in: ")
+
+
+class Report(ExceptionTestFile):
+    """The results of one question's visible tests."""
+
+    def summary(self, public_only: bool = False) -> str:
+        if self.passed_all:
+            return f"{self.name}: all visible tests passed."
+        failed = [result for result in self.test_case_results if not result.passed]
+        descriptions: dict[str, str] = {}
+        for result in failed:
+            message = result.message.removeprefix(_OTTER_PREFIX)
+            description = result.test_case.body.test_func.__doc__ or result.test_case.name
+            descriptions.setdefault(message, description.strip().partition("\n")[0])
+        parts = [f"{self.name}: {len(failed)} of {len(self.test_cases)} visible tests failed."]
+        for message, description in descriptions.items():
+            parts.append(f"Test: {description}\n{textwrap.indent(message, '  ')}")
+        return "\n\n".join(parts)
+
+    def _repr_html_(self) -> str:
+        return f'<pre style="white-space: pre-wrap">{html.escape(self.summary())}</pre>'
+
+
+class Notebook(otter.Notebook):
+    """What a student's notebook calls ``grader``."""
+
+    def check(self, question: str, global_env: dict[str, object] | None = None) -> Report | None:
+        names = sys._getframe(1).f_globals if global_env is None else global_env
+        # Otter's results hold only text, and this method is the one place that sees the exception.
+        with mock.patch.object(ExceptionTestFile, "_generate_error_message", lambda _, error: _explain(error, names)):
+            result = super().check(question, names)
+        if result is None:  # while it is graded, a notebook's checks do nothing
+            return None
+        report = Report(result.name, result.path, result.test_cases, result.all_or_nothing)
+        report.test_case_results = result.test_case_results
+        return report
+
+
+def _explain(error: Exception, names: dict[str, object]) -> str:
+    """Say why a test failed. `names` are the notebook's variables."""
+    own_frames = [(frame, line) for frame, line in traceback.walk_tb(error.__traceback__) if frame.f_globals is names]
+    raised = f"{type(error).__name__}: {error}"
+    if own_frames:
+        last = traceback.StackSummary.extract(iter(own_frames))[-1]
+        return f"{last.name} raised {raised}\n  at line {last.lineno} of its cell: {last.line}"
+    if not isinstance(error, AssertionError):
+        return (
+            f"The test could not use your answer; check its arguments, and the type and shape of its result.\n{raised}"
+        )
+    unanswered = _UNANSWERED.match(str(error))
+    if unanswered and unanswered[1] not in names:
+        return f"{unanswered[1]} is not defined: run the cell that defines it, and correct the error if it shows one"
+    return "\n".join(getattr(error, "__notes__", [str(error)]))
