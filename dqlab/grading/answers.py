@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from . import files, pictures
+from .authorship import released
 from .autograder import Question
 from .notebooks import Cell
 
@@ -56,7 +57,7 @@ def find(cells, questions, beside=None):
         if start is not None:
             end = min((i for i in borders if i > start), default=len(cells))
             given = [
-                _added(cell, question.prompt) if place == start or cell.id.startswith(f"{question.name}-text") else cell
+                _added(cell, question) if place == start or cell.id.startswith(f"{question.name}-text") else cell
                 for place, cell in enumerate(cells[start:end], start)
             ]
         else:
@@ -69,11 +70,14 @@ def find(cells, questions, beside=None):
     return found
 
 
-def _added(cell, prompt):
+def _added(cell, question):
     """What a student has written into the question's own cell. In an older edition's cell, only the text below the question is theirs."""
-    asked = {line.strip() for line in prompt.splitlines()} - {""}
+    asked = {line.strip() for line in question.prompt.splitlines()} - {""}
     lines = cell.source.splitlines()
-    if not asked <= {line.strip() for line in lines}:
+    earlier = {line.strip() for line in lines if released.has_line(question.name, line)}
+    if any(len(line.split()) > 3 for line in earlier - asked):  # a short line, such as $$, may be the student's
+        asked = earlier
+    elif not asked <= {line.strip() for line in lines}:
         known = [place for place, line in enumerate(lines) if line.strip() in asked]
         lines = lines[known[-1] + 1 :] if known else []
     return cell._replace(source="\n".join(line for line in lines if line.strip() not in asked).strip())
@@ -197,6 +201,10 @@ def _start(cells, name, question):
     first = next((_unmarked(line) for line in question.prompt.splitlines() if line.strip()), None)
     for i, cell in enumerate(cells):
         if first and cell.kind == "markdown" and first in _unmarked(cell.source):
+            return i
+    heading = re.compile(rf"(#+ |\*\*)Question {re.escape(name.removeprefix('q'))}\b")  # its title may have changed
+    for i, cell in enumerate(cells):
+        if cell.kind == "markdown" and heading.match(cell.source):
             return i
     return None
 

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from . import answers, notebooks
+from .authorship import released
 from .autograder import Autograder, Question
 from .notebooks import Cell
 
@@ -52,9 +53,11 @@ def find_questions(cells: Sequence[Cell], autograder: Autograder, found: dict[st
     questions = autograder.questions
     solution = notebooks.read(autograder.solution.read_bytes(), with_pictures=False)
     texts = [*(cell.source for cell in solution), *(one.prompt for one in questions)]
-    known = {line for text in texts for line in _split_lines(text)}
+    known = {released.normalize(line) for text in texts for line in text.splitlines()}
     placed = list(zip(cells, answers.places(cells, questions)))
-    own = [(_remove_known(cell.source, known), cell, place) for cell, place in placed]
+    own = [
+        (_remove_known(cell.source, known, place), cell, place) for cell, place in placed if cell.id != "page-install"
+    ]
     own = [(text, cell, place) for text, cell, place in own if not answers.is_blank(Cell(cell.kind, text))]
     if any(cell.pictures for cell in cells if cell.kind != "code"):  # one photograph may hold several answers
         return []
@@ -68,13 +71,9 @@ def find_questions(cells: Sequence[Cell], autograder: Autograder, found: dict[st
     return names
 
 
-def _split_lines(text: str) -> list[str]:
-    """Lines without the targets of links, which differ between the solution and the student's notebook."""
-    return [re.sub(r"\]\([^()\s]*\)", "]", line).strip() for line in text.splitlines()]
-
-
-def _remove_known(source: str, known: set[str]) -> str:
-    return "\n".join(line for line, plain in zip(source.splitlines(), _split_lines(source)) if plain not in known)
+def _remove_known(source: str, known: set[str], place: str | None) -> str:
+    lines = [line for line in source.splitlines() if released.normalize(line) not in known]
+    return "\n".join(line for line in lines if not released.has_line(place, line))
 
 
 def _is_placeholder(cell: Cell) -> bool:

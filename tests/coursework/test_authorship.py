@@ -1,0 +1,69 @@
+"""Untouched notebooks and identical answers, in today's wording and in that of an earlier release."""
+
+import pytest
+
+from dqlab.grading import answers, autograder, executed, marks, notebooks, unanswered
+from dqlab.grading.authorship import lists
+from dqlab.grading.submissions import Submission
+from tests.conftest import ROOT
+
+TODAY = ROOT / "book" / "coursework" / "warm-up.ipynb"
+EARLIER = ROOT / "tests" / "compat" / "stored" / "handed-out" / "warm-up-0.2.json"
+PROOF = "Between two neighbouring points there is a gap, and its midpoint is at least half of the gap from both."
+each_edition = pytest.mark.parametrize("path", [TODAY, EARLIER], ids=["today", "earlier"])
+
+
+@pytest.fixture(scope="module")
+def grader():
+    return autograder.load("warm-up", ROOT)
+
+
+def fill_in(path, **given):
+    cells = notebooks.read(path.read_bytes())
+    return [cell._replace(source=given.get(cell.id.removesuffix("-answer"), cell.source)) for cell in cells]
+
+
+def list_students(grader, **cells):
+    grades = [marks.grade(grader, Submission(name, "", b""), {"tests": {}, "lost": {}}) for name in cells]
+    ran = {name: executed.build_notebook(one, {}, grader.questions) for name, one in cells.items()}
+    return {grade.student: dict(grade.listed) for grade in lists.annotate(grades, ran, TODAY)}
+
+
+@each_edition
+def test_untouched_notebooks_are_listed_and_are_no_copies(grader, path):
+    listed = list_students(grader, ada=fill_in(path), bob=fill_in(path), cy=fill_in(path, q1a="levels = 3"))
+    assert {name: list(kinds) for name, kinds in listed.items()} == {
+        "ada": ["untouched"],
+        "bob": ["untouched"],
+        "cy": [],
+    }
+
+
+@each_edition
+def test_long_identical_answers_are_listed_whatever_their_spacing(grader, path):
+    code = "\n".join(f"level_{index} = {index} * width" for index in range(20))
+    listed = list_students(
+        grader,
+        ada=fill_in(TODAY, q1a=code, q3b=PROOF, q1e="I do not know."),
+        bob=fill_in(path, q1a=code, q3b=PROOF.replace(" ", "\n  "), q1e="I do not know."),
+        cy=fill_in(path, q3b=PROOF.replace("half", "a third")),
+    )
+    assert listed == {
+        "ada": {"identical": "q1a, q3b the same as bob"},
+        "bob": {"identical": "q1a, q3b the same as ada"},
+        "cy": {},
+    }
+
+
+def test_an_earlier_wording_is_not_taken_for_an_answer(grader):
+    cells = fill_in(EARLIER, q3b=PROOF)
+    found = answers.find(cells, grader.questions)
+    assert [cell["source"] for answer in found.values() for cell in answer] == [PROOF]
+    assert set(unanswered.find_questions(cells, grader, found)) == set(found) - {"q3b"}
+
+
+def test_an_answer_inside_an_earlier_question_is_found_without_cell_ids(grader):
+    cells = [
+        cell._replace(id="", source=cell.source + f"\n{PROOF}" * (cell.id == "q3b-text")) for cell in fill_in(EARLIER)
+    ]
+    assert answers.find(cells, grader.questions)["q3b"][0]["source"] == PROOF
