@@ -1,27 +1,23 @@
-"""Marks given by hand: a table that is created once, filled in with any spreadsheet, and read at every run."""
+"""Marks given by hand: ``manual.csv`` and the other markers' files, merged into the grades at every run."""
 
 import csv
 import io
 import itertools
-import re
 import sys
-import unicodedata
-from collections import defaultdict
 from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
 from .. import tables
 from ..lab.store import write_atomically
-from . import roster
+from .manual.reading import COLUMNS, Entries, Key, Known, find_files, read_table
+from .manual.rows import Row, describe_conflict, select_standing
 from .marks import Grade, Mark
+from .state import fingerprints
 from .state.fingerprints import Fingerprint
-from .state.history import FILE, History, Line
+from .state.history import FILE, History
 
-COLUMNS = ("student", "question", "points", "comment")
 _WITHHELD = "withheld: the tests gave"
-_REQUEST = re.compile(r"^\[answer changed[^\]]*\]")
-_Key = tuple[str, ...]
 
 
 class _Verdict(NamedTuple):
@@ -30,6 +26,7 @@ class _Verdict(NamedTuple):
     points: float | None
     comment: str
     is_current: bool
+    conflict: tuple[str, ...] = ()
 
 
 def plain(text: str) -> str:
@@ -87,8 +84,8 @@ def write_template(path: Path | str, grades: list[Grade]) -> None:
         A line is made for each question that waits for a mark, and for each question whose marks by tests were withheld.
     """
     path = Path(path)
-    table = _read(path)
-    known = _Known(grades)
+    table = read_table(path)
+    known = _index_names(grades)
     there = {known.find(row.cells[0], row.cells[1]) for row in table.rows} if table else set()
     missing = []
     for grade in grades:
@@ -114,31 +111,8 @@ def _withheld(mark: Mark) -> str:
     return f"{_WITHHELD} {sum(test['points'] for test in mark.tests if test['passed']):g}"
 
 
-def _read(path: Path) -> tables.Table | None:
-    """The table as it was saved, or None if it is empty."""
-    if not path.is_file() or not path.read_bytes().strip():
-        return None
-    return tables.read(path, COLUMNS[:3], COLUMNS[3:])
-
-
-class _Known:
-    """The known students and questions, recognised also after a spreadsheet changed them: 007 to 7.0, or q2 to Q2."""
-
-    def __init__(self, grades: list[Grade]) -> None:
-        self.marks = {plain(grade.student): {mark.question: mark for mark in grade.marks} for grade in grades}
-        names = [*self.marks, *{question for marks in self.marks.values() for question in marks}]
-        self._alike: dict[str, list[str]] = {}
-        for name in names:
-            self._alike.setdefault(self._loose(name), []).append(name)
-
-    @staticmethod
-    def _loose(text: str) -> str:
-        return roster.normalize_id(unicodedata.normalize("NFKC", text)).casefold().lstrip("'0")
-
-    def find(self, *names: str) -> tuple[str, ...]:
-        """The names, each replaced by the known name that it matches, if there is exactly one."""
-        alike = [self._alike.get(self._loose(name), []) for name in names]
-        return tuple(one[0] if len(one) == 1 else name for name, one in zip(names, alike, strict=True))
+def _index_names(grades: list[Grade]) -> Known:
+    return Known({plain(grade.student): grade for grade in grades})
 
 
 def merge(
@@ -153,6 +127,7 @@ def merge(
     ----------
     path : path-like
         The table, saved by any spreadsheet. Points replace what the tests gave, and the 0 of an unanswered question.
+        Every other ``manual*.csv`` beside it is read too; where they disagree, the question waits.
     grades : list of Grade
     history : History, optional
         Is updated. A question whose marks are all for other answers waits again. Without it, every line applies.
@@ -170,57 +145,59 @@ def merge(
     ValueError
         If the file is not a table, or lacks a column.
     """
-    path = Path(path)
-    lines, begun, faults = _read_lines(path, _Known(grades))
-    verdicts: dict[_Key, _Verdict] = {}
+    entries = Entries(find_files(Path(path)), _index_names(grades))
+    verdicts: dict[Key, _Verdict] = {}
     for grade in grades:
         for mark in grade.marks:
             key = (plain(grade.student), mark.question)
-            own = lines.get(key, {})
-            marked = {number: line for number, line in own.items() if line.points is not None}
-            applies = [True] * len(marked)
+            rows = entries.rows.get(key, [])
+            current = rows
             if history and answers:
-                now = answers[grade.student][mark.question]
-                applies = history.update((grade.student, mark.question), list(own.values()), now, grade.is_missing)
-            current = list(itertools.compress(marked, applies))
-            for number in current[1:]:
-                faults[number] = f"{key[0]} has points for {mark.question} already"
-            if marked:
-                verdicts[key] = _choose_verdict(marked, current)
-    complaints = [f"{path.name}, line {number}: {why}" for number, why in sorted(faults.items())]
-    return [_with(grade, verdicts, begun) for grade in grades], complaints
+                current = _select_current(rows, grade, mark, history, answers[grade.student][mark.question])
+            if verdict := _choose_verdict(rows, _drop_repeated(current, key, entries)):
+                verdicts[key] = verdict
+    complaints = [f"{file}, line {number}: {why}" for (file, number), why in sorted(entries.faults.items())]
+    return [_with(grade, verdicts, entries, answers) for grade in grades], complaints
 
 
-def _read_lines(path: Path, known: _Known) -> tuple[dict[_Key, dict[int, Line]], set[_Key], dict[int, str]]:
-    """Each question's usable lines, the questions in which a marker has typed, and the faults. Lines are by number."""
-    lines: dict[_Key, dict[int, Line]] = defaultdict(dict)
-    begun = set()
-    faults = {}
-    table = _read(path)
-    if table and table.said:
-        print(table.said, file=sys.stderr)
-    for row in table.rows if table else []:
-        student, question, points, comment = row.cells
-        student, question = key = known.find(student, question)
-        comment, requests = _REQUEST.subn("", comment)
-        if points or comment or row.wrong:
-            begun.add(key)
-        why = row.wrong or (_wrong(student, question, points, known.marks) if points else "")
-        if why:
-            faults[row.line] = why
-        else:
-            lines[key][row.line] = Line(_number(points) if points else None, comment.strip(), requests > 0)
-    return lines, begun, faults
+def _select_current(rows: list[Row], grade: Grade, mark: Mark, history: History, now: Fingerprint) -> list[Row]:
+    """The rows that are for the present answer. A page's row names its answer; for a typed row the history knows it."""
+    typed = [row for row in rows if not row.answer]
+    applies = history.update((grade.student, mark.question), [row.line for row in typed], now, grade.is_missing)
+    marked = [row for row in typed if row.line.points is not None]
+    saved = [row for row in rows if row.answer]
+    if not grade.is_missing:
+        saved = [row for row in saved if fingerprints.matches(row.answer, now)]
+    return [*itertools.compress(marked, applies), *saved]
 
 
-def _choose_verdict(marked: dict[int, Line], current: list[int]) -> _Verdict:
-    """The first line that is for the present answer, or else the last line."""
-    line = marked[current[0] if current else max(marked)]
-    comment = line.comment
-    if line.is_request and not comment:  # a mark that is confirmed keeps its comment
-        comments = [one.comment for one in marked.values() if one.points == line.points and one.comment]
+def _drop_repeated(rows: list[Row], key: Key, entries: Entries) -> list[Row]:
+    """Keep the first typed mark of each file, and record the others as faults."""
+    first: dict[str, Row] = {}
+    for row in rows:
+        is_typed_mark = not row.edit and row.line.points is not None
+        if is_typed_mark and first.setdefault(row.file, row) is not row:
+            entries.faults[row.file, row.number] = f"{key[0]} has points for {key[1]} already"
+    return [row for row in rows if row.edit or first.get(row.file) is row]
+
+
+def _choose_verdict(rows: list[Row], current: list[Row]) -> _Verdict | None:
+    """What the rows for the present answer say, or else the last mark for an earlier answer."""
+    standing = select_standing(current) if current else select_standing(rows)[-1:]
+    if not standing:
+        return None
+    if conflict := describe_conflict(standing):
+        return _Verdict(None, "", True, conflict)
+    comments = dict.fromkeys(_find_comment(row, rows) for row in standing)
+    return _Verdict(standing[0].line.points, "\n".join(filter(None, comments)), bool(current))
+
+
+def _find_comment(row: Row, rows: list[Row]) -> str:
+    comment = row.line.comment
+    if row.line.is_request and not comment:  # a mark that is confirmed keeps its comment
+        comments = [one.line.comment for one in rows if one.line.points == row.line.points and one.line.comment]
         comment = comments[-1] if comments else ""
-    return _Verdict(line.points, "" if comment.startswith(_WITHHELD) else comment, bool(current))
+    return "" if comment.startswith(_WITHHELD) else comment
 
 
 def request_new_marks(path: Path, grades: list[Grade]) -> None:
@@ -233,10 +210,10 @@ def request_new_marks(path: Path, grades: list[Grade]) -> None:
     grades : list of Grade
         As ``merge`` gives them.
     """
-    table = _read(path)
+    table = read_table(path)
     if table is None:
         return
-    known = _Known(grades)
+    known = _index_names(grades)
     rows = [(known.find(row.cells[0], row.cells[1]), row.cells[2]) for row in table.rows]
     marked = {key for key, points in rows if points}
     waiting = {key for key, points in rows if not points}
@@ -252,39 +229,26 @@ def request_new_marks(path: Path, grades: list[Grade]) -> None:
         write_atomically(path, tables.more(path, table, requests))
 
 
-def _number(text: str) -> float:
-    if "_" in text:  # Python accepts 1_000; here it is a typing error
-        raise ValueError(text)
-    number = float(unicodedata.normalize("NFKC", text).replace(",", "."))
-    return int(number) if number == int(number) else number
-
-
-def _wrong(student: str, question: str, points: str, known: dict[str, dict[str, Mark]]) -> str:
-    """What is wrong with a line, or ""."""
-    if student not in known:
-        return roster.check_id(student) or f"there is no submission of {student!r}"
-    mark = known[student].get(question)
-    if mark is None:
-        return f"there is no question {question!r}"
-    try:
-        number = _number(points)
-    except (ValueError, OverflowError):
-        return f"points should be a number, not {points!r}"
-    if not 0 <= number <= mark.possible:
-        return f"{question} has 0 to {mark.possible:g} points, not {points}"
-    return ""
-
-
-def _with(grade: Grade, verdicts: dict[_Key, _Verdict], begun: set[_Key]) -> Grade:
+def _with(
+    grade: Grade,
+    verdicts: dict[Key, _Verdict],
+    entries: Entries,
+    answers: Mapping[str, Mapping[str, Fingerprint]] | None,
+) -> Grade:
+    students = [plain(student) for student in (grade.student, grade.partner_of) if student]
     marks = []
     for mark in grade.marks:
-        keys = [(plain(student), mark.question) for student in (grade.student, grade.partner_of) if student]
-        if mark.unanswered and begun.intersection(keys):  # also a mistyped entry takes back the automatic 0
+        keys = [(student, mark.question) for student in students]
+        if mark.unanswered and entries.begun.intersection(keys):  # also a mistyped entry takes back the automatic 0
             mark = mark._replace(points=None, unanswered=False)
         verdict = next((verdicts[key] for key in keys if key in verdicts), None)
         if verdict and verdict.is_current:
-            mark = mark._replace(points=verdict.points, comment=verdict.comment)
+            mark = mark._replace(points=verdict.points, comment=verdict.comment, conflict=verdict.conflict)
         elif verdict:
             mark = mark._replace(points=None, earlier=(verdict.points, verdict.comment), by_tests=mark.points or 0)
+        if answers and mark.manual:
+            seen = sorted({row.token for row in entries.rows.get(keys[0], []) if row.line.points is not None})
+            mark = mark._replace(answer=fingerprints.encode(answers[grade.student][mark.question]), seen=tuple(seen))
         marks.append(mark)
-    return grade._replace(marks=tuple(marks))
+    adjustments = entries.adjustments[students[-1]] | entries.adjustments[students[0]]  # a member's own line wins
+    return grade._replace(marks=tuple(marks), adjustments=tuple(adjustments.values()))

@@ -1,20 +1,26 @@
 """Account for the whole class: rows for group members and absent students, and the lists of the overview."""
 
 import datetime
+import re
 from collections.abc import Sequence
 
-from . import marks
+from . import dates, marks
 from .autograder import Autograder
 from .marks import Grade
 from .people import Student
+from .platforms import Origin
 from .submissions import Submission
 
 TITLES = {
+    "conflict": "Markers disagree",
     "changed": "Changed since it was marked",
     "missing": "Nothing handed in",
+    "untouched": "Untouched notebooks",
     "late": "Late",
+    "adjusted": "Adjustments and extensions",
     "group": "Group members",
     "term": "Notebooks of another term",
+    "identical": "Identical answers",
 }
 
 
@@ -43,8 +49,9 @@ def complete_grades(
         In the order of the ids.
     """
     rows = {}
+    students = {student.id: student for student in roster}
     for one, grade in zip(found, grades, strict=True):
-        grade = _add_to_list(grade, "late", _describe_lateness(one, due))
+        grade = _add_to_list(grade, "late", _describe_lateness(one, students.get(one.student), due))
         rows[one.student] = _add_to_list(grade, "term", _describe_term(one, autograder.term))
     for one, grade in [(one, rows[one.student]) for one in found if one.group]:
         _add_group(rows, one, grade)
@@ -65,6 +72,21 @@ def flag_changed(grade: Grade) -> Grade:
     return _add_to_list(grade, "changed", f"changed since it was marked: {', '.join(changes)}" if changes else "")
 
 
+def flag_decisions(grade: Grade) -> Grade:
+    """List conflicting marks and adjustments. An extension or a deduction takes a student off the list of late work."""
+    for mark in grade.marks:
+        if mark.conflict:
+            grade = _add_to_list(grade, "conflict", f"markers disagree on {mark.question}: {'; '.join(mark.conflict)}")
+    if not grade.adjustments:
+        return grade
+    is_settled = any(one.kind in ("late", "extension") and one.amount is not None for one in grade.adjustments)
+    settled = [text for kind, text in grade.listed if kind == "late" and is_settled]
+    description = "; ".join([*(one.describe() for one in grade.adjustments), *settled])
+    listed = [(kind, text) for kind, text in grade.listed if text not in settled]
+    flags = tuple(flag for flag in grade.flags if flag not in settled)
+    return grade._replace(flags=flags, listed=(*listed, ("adjusted", description)))
+
+
 def collect_names(found: Sequence[Submission], roster: Sequence[Student]) -> dict[str, str]:
     """Each student's name: the roster's or, failing that, the one in the export.
 
@@ -76,11 +98,15 @@ def collect_names(found: Sequence[Submission], roster: Sequence[Student]) -> dic
     return exported | {student.id: student.name for student in roster if student.name}
 
 
-def check_times(found: Sequence[Submission], due: datetime.datetime | None) -> list[str]:
+def check_times(
+    found: Sequence[Submission], due: datetime.datetime | None, roster: Sequence[Student] = ()
+) -> list[str]:
     """A remark for the overview if some submissions cannot be compared with the deadline."""
     if due is None:
         return []
-    unknown = [one.student for one in found if len(_compare_with_deadline(one, due)) != 1]
+    students = {student.id: student for student in roster}
+    origins = {one.student: _find_origin(one, students.get(one.student)) for one in found}
+    unknown = [student for student, origin in origins.items() if len(_compare_with_deadline(origin, due)) != 1]
     names = ", ".join(unknown[:20]) + (f" and {len(unknown) - 20} more" if len(unknown) > 20 else "")
     return [f"The export has no usable time to compare with the deadline for: {names}"] if unknown else []
 
@@ -110,17 +136,27 @@ def _add_group(rows: dict[str, Grade], one: Submission, grade: Grade) -> None:
             rows[partner] = _add_to_list(rows[partner], "group", text)
 
 
-def _compare_with_deadline(one: Submission, due: datetime.datetime) -> set[bool]:
+def _find_origin(one: Submission, student: Student | None) -> Origin:
+    """What the export says of the graded attempt. Moodle has the time in its worksheet, not in the names of files."""
+    origin = one.origin_of(one.source) or Origin((), "")
+    if origin.times or not student or not student.submitted:
+        return origin
+    date = re.sub(r"(?i)^[a-z]+day,? ", "", student.submitted)
+    return origin.at(student.submitted, *(dates.parse_local(date, day_first) for day_first in (True, False)))
+
+
+def _compare_with_deadline(origin: Origin, due: datetime.datetime) -> set[bool]:
     """Whether the graded attempt is late, under each reading of its date."""
-    origin = one.origin_of(one.source)
-    return {time > due.timestamp() for time in origin.times} if origin else set()
+    return {time > due.timestamp() for time in origin.times}
 
 
-def _describe_lateness(one: Submission, due: datetime.datetime | None) -> str:
-    origin = one.origin_of(one.source)
-    if origin and due and _compare_with_deadline(one, due) == {True}:
-        return f"late: handed in {origin.stamp}"
-    return "late, according to the platform" if origin and origin.late else ""
+def _describe_lateness(one: Submission, student: Student | None, due: datetime.datetime | None) -> str:
+    origin = _find_origin(one, student)
+    status = f" ({student.status})" if student and student.status else ""  # it also names an extension in Moodle
+    if due and _compare_with_deadline(origin, due) == {True}:
+        return f"late: handed in {origin.stamp}{status}"
+    is_late = origin.late or re.search(r"(?i)\blate\b", status)
+    return f"late, according to the platform{status}" if is_late else ""
 
 
 def _describe_term(one: Submission, term: str) -> str:

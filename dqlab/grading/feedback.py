@@ -91,7 +91,7 @@ def instructor_page(autograder, grades, links, complaints=(), marking=None, name
     """
     ordered = sorted(grades, key=lambda grade: (not (grade.reason or grade.flags), grade.student))
     present = [grade for grade in grades if not grade.is_missing]
-    totals = [autograder.cap(grade.total) for grade in present]
+    totals = [grade.compute_final(autograder.full_marks) for grade in present]
     return _template("index.html").render(
         autograder=autograder,
         grades=ordered,

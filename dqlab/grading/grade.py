@@ -39,6 +39,7 @@ from . import (
     submissions,
     unanswered,
 )
+from .authorship import lists
 from .gradebook import uploads
 from .state import fingerprints, history, scale
 
@@ -53,6 +54,7 @@ class Setting(NamedTuple):
     out: Path
     caches: Path
     hidden: tuple
+    handed_out: Path | None = None
 
     def key(self, data, student):
         """The name of a result: it changes with everything that the result depends on."""
@@ -134,7 +136,7 @@ def grade(
     target = uploads.choose_target(sheet, graded, out, column, out_of) if sheet else None
     hidden = (folder, out, root / "book" / "coursework" / "masters", root / "_build")
     caches = graded.zip.parent / "caches" / SOURCE_DIGEST[:16]
-    setting = Setting(graded, limits, out, caches, hidden)
+    setting = Setting(graded, limits, out, caches, hidden, root / "book" / "coursework" / f"{graded.name}.ipynb")
     (out / "results").mkdir(parents=True, exist_ok=True)
     history.History(out).store()  # now, while the results are those that the marker saw
     print(f"Grading {graded.name}, term {graded.term}.", flush=True)
@@ -289,15 +291,16 @@ def report(setting, found, results, unclaimed=(), roster=(), due=None, target=No
     list of dqlab.grading.marks.Grade
     """
     grades = [_graded(setting, one, results.get(one.student)) for one in found]
+    ran = {student: result["notebook"] for student, result in results.items() if "notebook" in result}
+    grades = lists.annotate(grades, ran, setting.handed_out)
     grades = class_list.complete_grades(setting.autograder, found, grades, roster, due)
     grades, complaints = by_hand.apply(setting.out, grades, fingerprints.take_all(grades, found, results))
-    grades = [class_list.flag_changed(one) for one in grades]
-    complaints += class_list.check_times(found, due)
+    grades = [class_list.flag_decisions(class_list.flag_changed(one)) for one in grades]
+    complaints += class_list.check_times(found, due, roster)
     if unclaimed:
         names = ", ".join(unclaimed[:20]) + (f" and {len(unclaimed) - 20} more" if len(unclaimed) > 20 else "")
         complaints = [*complaints, f"Files that name no student, and were not used: {names}"]
     given = {student: result.get("answers", {}) for student, result in results.items()}
-    ran = {student: result["notebook"] for student, result in results.items() if "notebook" in result}
     write_uploads = functools.partial(uploads.write, setting.out, setting.autograder, found, grades, target)
     names = class_list.collect_names(found, roster)
     notes = [*scale.read_notes(setting.out), *complaints]
@@ -326,7 +329,12 @@ def summary(setting_out, grades):
             lines.append(f"  {one.student}: {'; '.join(filter(None, [one.reason, *one.flags]))}")
     waiting = sum(bool(one.pending) for one in grades if one.is_submission)
     if waiting:
-        lines.append(f"{waiting} wait for marks by hand: fill in {Path(setting_out) / 'manual.csv'} and grade again.")
+        lines.append(
+            f"{waiting} wait for marks by hand: mark in the overview's pages or in manual.csv, and grade again."
+        )
+    identical = sum("identical" in dict(one.listed) for one in grades if one.is_submission)
+    if identical:
+        lines.append(f"{identical} have an answer that is identical to another student's: see the overview.")
     lines += scale.read_notes(setting_out) + uploads.read_notes(setting_out)
     return "\n".join("".join(c if c.isprintable() else "?" for c in line) for line in lines)
 

@@ -1,9 +1,9 @@
-"""Pages for marking by hand: for each such question the rubric on top, and below it all students' answers.
+"""Pages for marking by hand: for each such question all students' answers with fields for a mark, beside the rubric and the model answer.
 
-Beside an answer stand the code and outputs that it is about, and it links to a page with the whole executed notebook.
+Below an answer stand the code and outputs that it is about, and it links to a page with the whole executed notebook.
 
 Nothing that a student wrote is executed: nbconvert's sanitiser cleans the HTML, and the page's content security policy allows no script but
-its own MathJax.
+its own: MathJax and ``templates/marking.js``.
 """
 
 import base64
@@ -15,7 +15,10 @@ from pathlib import Path, PurePosixPath
 
 from ..lab.store import write_atomically
 from . import executed, feedback, handout, typeset
+from .answers import prepare_cell
 from .autograder import Autograder
+from .by_hand import plain
+from .notebooks import read as read_notebook
 
 CONTEXT = 600_000
 """Characters of code and outputs beside one answer. What is beyond is on the notebook's page."""
@@ -84,10 +87,10 @@ def _given(number, grade, mark, cells):
     return {
         "anchor": f"student-{number + 1}",
         "student": grade.student,
+        "in_table": plain(grade.student),
         "mark": mark,
         "reason": grade.reason,
         "cells": [whole(cell) for cell in cells],
-        "is_code": any(cell["kind"] == "code" for cell in cells),
     }
 
 
@@ -285,13 +288,22 @@ ATTRIBUTES = {"a": ["href", "title"], "img": ["src", "alt", "title"], "td": CELL
 """No style, which could cover the page, and no id, which could catch its anchors."""
 
 
+def _render_model_answer(autograder: Autograder, name: str) -> list[str]:
+    if not autograder.solution or not autograder.solution.is_file():
+        return []
+    cells = read_notebook(autograder.solution.read_bytes())
+    return [whole(prepare_cell(cell)) for cell in cells if cell.id.startswith(f"{name}-answer")]
+
+
 def _page(autograder, question, given, links):
-    scripts = [CONFIGURATION, handout.mathjax()]
+    scripts = [(feedback.TEMPLATES / "marking.js").read_text(encoding="utf8"), CONFIGURATION, handout.mathjax()]
     return feedback.page(
         "marking.html",
         autograder=autograder,
         question=question,
         given=given,
+        model=_render_model_answer(autograder, question.name),
+        pages={one.name: file_name(one.name) for one in autograder.questions if one.manual},
         anchor=_build_anchor(question.name),
         links=links,
         scripts=scripts,

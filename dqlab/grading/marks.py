@@ -2,13 +2,16 @@
 
 from typing import NamedTuple
 
+from .manual import adjustments
+
 
 class Mark(NamedTuple):
     """A student's points in one question; ``points`` is None until it is marked by hand.
 
     ``unanswered`` is true where a manual question has 0 because it has no answer, and no marker has said otherwise.
     ``earlier`` has the points and the comment that a marker gave for another answer, while the question waits again;
-    ``by_tests`` is then what the tests give now.
+    ``by_tests`` is then what the tests give now. ``conflict`` has the markers' opinions while they disagree.
+    ``answer`` and ``seen`` name the present answer and the markers' rows for it; a marking page saves both with a mark.
     """
 
     question: str
@@ -21,6 +24,9 @@ class Mark(NamedTuple):
     unanswered: bool = False
     earlier: tuple = ()
     by_tests: float = 0
+    conflict: tuple = ()
+    answer: str = ""
+    seen: tuple = ()
 
 
 class Grade(NamedTuple):
@@ -38,6 +44,11 @@ class Grade(NamedTuple):
     notes: tuple = ()
     listed: tuple = ()
     partner_of: str = ""
+    adjustments: tuple = ()
+
+    def compute_final(self, full_marks: float) -> float:
+        """The points that go into the gradebook: the total, capped and adjusted."""
+        return _tidy(adjustments.apply(self.adjustments, self.total, full_marks))
 
     @property
     def is_missing(self) -> bool:
@@ -66,8 +77,9 @@ class Grade(NamedTuple):
 
     @property
     def pending(self):
-        """Questions that wait to be marked by hand."""
-        return [mark.question for mark in self.marks if mark.points is None]
+        """Questions that wait to be marked by hand, and adjustments that wait for a correction."""
+        questions = [mark.question for mark in self.marks if mark.points is None]
+        return questions + [one.kind for one in self.adjustments if one.amount is None]
 
 
 def _tidy(number):

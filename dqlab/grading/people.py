@@ -20,6 +20,10 @@ class Student(NamedTuple):
     """The platform that exported the roster."""
     account: str = ""
     """What that platform calls the student in the names of files."""
+    status: str = ""
+    """What Moodle's worksheet says of the submission, such as "Submitted for grading - 2 days late"."""
+    submitted: str = ""
+    """The time of the submission, as that worksheet has it."""
 
 
 def folded(text: str) -> str:

@@ -53,12 +53,17 @@ def table(autograder, grades, names=None):
     questions = [question.name for question in autograder.questions]
     header = ["student", "total", "of", "by_tests", "by_hand", "to_be_marked", *questions, "reason", "flags", "source"]
     is_capped = autograder.full_marks < autograder.points
-    writer.writerow(header + ["name"] * (names is not None) + ["capped_total"] * is_capped)
+    is_adjusted = any(grade.adjustments for grade in grades)
+    header += ["name"] * (names is not None) + ["capped_total"] * is_capped
+    writer.writerow(header + ["adjustments", "adjusted_total"] * is_adjusted)
     for grade in grades:
         points = ["" if mark.points is None else f"{mark.points:g}" for mark in grade.marks]
         words = [plain(text) for text in (grade.reason, "; ".join(grade.flags), grade.source)]
         words += [] if names is None else [plain(names.get(grade.student, ""))]
         words += [f"{autograder.cap(grade.total):g}"] * is_capped
+        if is_adjusted:
+            words.append(plain("; ".join(one.describe() for one in grade.adjustments)))
+            words.append(f"{grade.compute_final(autograder.full_marks):g}")
         numbers = [f"{n:g}" for n in (grade.total, autograder.full_marks, grade.auto, grade.by_hand)]
         writer.writerow([plain(grade.student), *numbers, " ".join(grade.pending), *points, *words])
     return lines.getvalue()
@@ -95,6 +100,10 @@ def write(folder, autograder, grades, answers, complaints=(), notebooks=None, na
         "full_marks": autograder.full_marks,
         "students": [_as_dict(grade, answers.get(grade.partner_of or grade.student, {})) for grade in grades],
     }
+    for grade, entry in zip(grades, content["students"]):
+        if grade.adjustments:
+            entry["adjustments"] = [one._asdict() for one in grade.adjustments]
+            entry["adjusted_total"] = grade.compute_final(autograder.full_marks)
     write_atomically(folder / "grades.json", (json.dumps(content, indent=1) + "\n").encode())
     for grade in grades:
         page = feedback.student_page(autograder, grade)

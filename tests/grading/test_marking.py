@@ -27,7 +27,7 @@ def test_a_page_has_the_rubric_everyone_and_no_script_of_theirs():
     assert list(made) == ["q2.html"]
     page = without_scripts(made["q2.html"])
     assert page.index("a proof") < page.index('id="student-1"') < page.index('id="student-3"')
-    assert "2 of 3 answers wait" in page and "5 of 6 points" in page and "No answer was found" in page
+    assert "2 of 3 answers waited" in page and "5 of 6 points" in page and "No answer was found" in page
     assert 'href="../feedback/ada.html"' in page and "<img src=x" not in page and page.count('id="student-1-name"') == 1
     assert page.count("<section") == page.count("</section") == 4
 

@@ -33,9 +33,9 @@ def grade(student, points=None):
 
 
 def without_scripts(page):
-    """The page without the two scripts that are its own: the last ones, and named by the policy."""
+    """The page without the three scripts that are its own: the last ones, and named by the policy."""
     parts = page.split("<script>")
-    assert len(parts) == 3, "a script too many"
+    assert len(parts) == 4, "a script too many"
     policy = re.search(r'http-equiv="Content-Security-Policy" content="([^"]*)"', page)[1]
     for part in parts[1:]:
         script = part.split("</script>")[0]

@@ -173,7 +173,10 @@ def _parse_student(layout: layouts.Layout, cells: dict[str, str]) -> Student:
     if layout is layouts.WORKSHEET and (number := re.search(r"\d+$", account)):
         account = number[0]  # of "Participant 7701"
     aliases = tuple(dict.fromkeys(one for one in ids if one not in ("", "-")))
-    return Student("", cells.get("file", ""), roster.join_name(cells), aliases, layout.platform, account)
+    student = Student("", cells.get("file", ""), roster.join_name(cells), aliases, layout.platform, account)
+    if layout is layouts.WORKSHEET:
+        return student._replace(status=cells.get("status", ""), submitted=cells.get("lastmodifiedsubmission", ""))
+    return student
 
 
 def _choose_ids(sheet: Sheet) -> dict[int, Student]:

@@ -164,7 +164,8 @@ def _explain_omission(grade: Grade, cell: str, is_doubtful: bool) -> str:
         return "waiting for marks by hand"
     # A zero that no test and no marker gave is the instructor's decision.
     judged = [mark for mark in grade.marks if not (mark.manual and grade.reason.startswith("no marks by tests"))]
-    if grade.reason and not any(mark.points or mark.comment for mark in judged):
+    has_credit = any((one.amount or 0) > 0 for one in grade.adjustments)
+    if grade.reason and not has_credit and not any(mark.points or mark.comment for mark in judged):
         return "not graded (give points and a comment in manual.csv)"
     return ""
 
@@ -184,7 +185,7 @@ def _write_gradebook(
         ):
             remarks[f"Left unchanged, {why}"].append(student.id)
             continue
-        marks[row] = filling.format_points(grader.cap(grade.total) * maximum / (possible or 1))
+        marks[row] = filling.format_points(grade.compute_final(possible) * maximum / (possible or 1))
         is_unmarked = cell.casefold() in ("", "-", "needs grading", "needs marking")  # the last two are Blackboard's
         if not is_unmarked and cells.number(cell.replace(",", ".")) != float(marks[row]):
             remarks["Replaced marks"].append(f"{student.id} ({cell} by {marks[row]})")

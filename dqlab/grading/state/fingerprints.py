@@ -99,6 +99,17 @@ def _take_written(mark: Mark, cells: Sequence[Shown], named: Mapping[str, str], 
     )
 
 
+def encode(answer: Fingerprint) -> str:
+    """A written answer's fingerprint as one word, which a marking page saves with the mark."""
+    content = digest([answer.get("text", ""), answer.get("pictures", ""), answer.get("files", "")])
+    return f"a{answer.get('submission', '')}-{content}"
+
+
+def matches(encoded: str, answer: Fingerprint) -> bool:
+    """Whether an encoded fingerprint is of the same submission as this answer, or has the same content."""
+    return not set(encoded.split("-")).isdisjoint(encode(answer).split("-"))
+
+
 def is_same(old: Fingerprint, new: Fingerprint) -> bool:
     """Whether two fingerprints agree in all that the older one records. An empty one agrees with nothing.
 

@@ -1,0 +1,180 @@
+// The fields of a marking page. Each keystroke goes into the browser's storage, and "Save marks" writes a file
+// that dqlab/grading/manual reads. Text enters the page only through value and textContent.
+(() => {
+  const COLUMNS = ["student", "question", "points", "comment", "answer", "edit", "replaces"];
+  const forms = [...document.querySelectorAll("form.mark")];
+  const toolbar = document.getElementById("toolbar");
+  const marker = document.getElementById("marker");
+  const reusable = document.getElementById("reusable");
+  const prefix = `dqlab-marks/${toolbar.dataset.assignment}/`;
+  const students = new Set(forms.map((form) => form.dataset.student));
+  const unstored = {}; // what the browser refused to store
+
+  function readStorage() {
+    try {
+      return { ...localStorage, ...unstored };
+    } catch {
+      return unstored;
+    }
+  }
+
+  function store(key, value) {
+    try {
+      localStorage.setItem(key, value);
+      delete unstored[key];
+    } catch {
+      unstored[key] = value;
+      document.getElementById("no-storage").hidden = false;
+    }
+  }
+
+  // One item per answer, so that two tabs do not overwrite each other.
+  function buildKey(form) {
+    const content = form.dataset.answer.split("-").at(-1);
+    return `${prefix}edits/${form.dataset.question}/${content}/${form.dataset.student}`;
+  }
+
+  function readEdits() {
+    return Object.entries(readStorage())
+      .filter(([key]) => key.startsWith(`${prefix}edits/`))
+      .map(([, value]) => JSON.parse(value))
+      .filter((edit) => students.has(edit.student));
+  }
+
+  // These names increase even if the computer's clock is set back.
+  function nameEdit() {
+    const last = readStorage()["dqlab-last-edit"] ?? `b${crypto.getRandomValues(new Uint32Array(1))}-0`;
+    const [browser, time] = last.split("-");
+    const name = `${browser}-${Math.max(Date.now(), Number(time) + 1)}`;
+    store("dqlab-last-edit", name);
+    return name;
+  }
+
+  // The points as the file has them; empty if they are missing or invalid.
+  function readPoints(form) {
+    const text = form.points.value.trim().replace(",", ".");
+    const isNumber = /^(\d+\.?\d*|\.\d+)$/.test(text);
+    return isNumber && Number(text) <= Number(form.dataset.possible) ? String(Number(text)) : "";
+  }
+
+  const isInvalid = (form) => form.points.value.trim() !== "" && readPoints(form) === "";
+  const splitComment = (form) => form.comment.value.split("\n").map((line) => line.trim()).filter(Boolean);
+
+  function record(form) {
+    const { student, question, answer, replaces } = form.dataset;
+    const fields = { typed: form.points.value, points: readPoints(form), comment: form.comment.value };
+    store(buildKey(form), JSON.stringify({ student, question, answer, replaces, edit: nameEdit(), ...fields }));
+    showProgress();
+  }
+
+  function restore() {
+    const stored = readStorage();
+    for (const form of forms) {
+      const edit = JSON.parse(stored[buildKey(form)] ?? "null");
+      // Once the grader has read a mark, the page shows the grader's result: a colleague may have corrected it.
+      const wasRead = edit?.points && form.dataset.replaces.split(" ").includes(edit.edit);
+      if (edit && !wasRead) {
+        form.points.value = edit.typed;
+        form.comment.value = edit.comment;
+      }
+    }
+    marker.value = stored["dqlab-marker"] ?? "";
+    showProgress();
+  }
+
+  function countUnsaved() {
+    const saved = new Set(readStorage()[`${prefix}saved`]?.split(" "));
+    return readEdits().filter(({ edit }) => !saved.has(edit)).length;
+  }
+
+  function showProgress() {
+    for (const form of forms) {
+      form.points.setAttribute("aria-invalid", isInvalid(form));
+      form.querySelector(".bad").hidden = !isInvalid(form);
+      document.querySelector(`nav [href="#${form.closest("section").id}"] .wait`).hidden = readPoints(form) !== "";
+    }
+    const unsaved = countUnsaved();
+    const progress = `${forms.filter(readPoints).length} of ${forms.length} marked`;
+    document.getElementById("progress").textContent = unsaved ? `${progress}; ${unsaved} not in a file yet` : progress;
+  }
+
+  // Each line of another answer's comment is offered, the most frequent first.
+  function offerComments(form) {
+    const uses = new Map();
+    for (const other of forms.filter((one) => one !== form)) {
+      for (const line of splitComment(other)) uses.set(line, [...(uses.get(line) ?? []), other]);
+    }
+    const sorted = [...uses].sort((a, b) => b[1].length - a[1].length);
+    reusable.replaceChildren(...sorted.map(([line, others]) => buildOffer(form, line, others)));
+    form.append(reusable);
+  }
+
+  function buildOffer(form, line, others) {
+    const button = document.createElement("button");
+    const points = [...new Set(others.map(readPoints).filter(Boolean))].join(", ");
+    button.type = "button";
+    button.textContent = points ? `${line} [${points}]` : line;
+    button.addEventListener("click", () => {
+      if (!splitComment(form).includes(line)) form.comment.value = `${form.comment.value.trim()}\n${line}`.trim();
+      record(form);
+    });
+    return button;
+  }
+
+  function goTo(form) {
+    if (!form) return document.getElementById("save").focus();
+    form.closest("section").scrollIntoView();
+    form.points.focus({ preventScroll: true });
+    form.points.select();
+  }
+
+  function navigate(event, form) {
+    if (event.key !== "Enter") return;
+    const moves = event.target === form.points || event.ctrlKey || event.metaKey;
+    if (!moves) return;
+    event.preventDefault();
+    if (isInvalid(form)) return form.points.focus();
+    goTo(forms[forms.indexOf(form) + (event.shiftKey ? -1 : 1)]);
+  }
+
+  function formatRow(edit) {
+    // A spreadsheet must not run a comment as a formula. The grader has escaped the student's id already.
+    const cells = { ...edit, comment: edit.comment.trim().replace(/^[-=+@|%]/, "'$&") };
+    return COLUMNS.map((column) => `"${cells[column].replaceAll('"', '""')}"`).join(",");
+  }
+
+  function save() {
+    if (forms.some(isInvalid)) return goTo(forms.find(isInvalid));
+    const edits = readEdits();
+    const lines = [COLUMNS.join(","), ...edits.map(formatRow).sort(), ""];
+    // With the time in its name, the file replaces neither a colleague's nor the instructor's manual.csv.
+    const time = new Date().toISOString().slice(0, 19).replace(/[-:]/g, "");
+    const name = marker.value.match(/[\p{L}\p{N}]+/gu) ?? [];
+    const link = document.createElement("a");
+    link.download = `${["manual", toolbar.dataset.assignment, ...name, time].join("-")}.csv`;
+    link.href = URL.createObjectURL(new Blob(["\ufeff", lines.join("\r\n")], { type: "text/csv" }));
+    link.click();
+    store(`${prefix}saved`, edits.map(({ edit }) => edit).join(" "));
+    showProgress();
+  }
+
+  for (const form of forms) {
+    form.addEventListener("input", () => record(form));
+    form.addEventListener("keydown", (event) => navigate(event, form));
+    form.addEventListener("submit", (event) => event.preventDefault());
+    form.addEventListener("focusin", () => form.contains(reusable) || offerComments(form));
+  }
+  marker.addEventListener("input", () => store("dqlab-marker", marker.value));
+  document.getElementById("save").addEventListener("click", save);
+  document.getElementById("first-open").addEventListener("click", () => goTo(forms.find((form) => !readPoints(form))));
+  addEventListener("storage", restore);
+  addEventListener("keydown", (event) => {
+    if (event.key !== "s" || !(event.ctrlKey || event.metaKey)) return;
+    event.preventDefault();
+    save();
+  });
+  addEventListener("beforeunload", (event) => {
+    if (Object.keys(unstored).length && countUnsaved()) event.preventDefault();
+  });
+  restore();
+})();

@@ -1,0 +1,128 @@
+"""Marking in the page, opened from a file: what is typed is saved, read by the grader, and never lost."""
+
+import json
+
+import pytest
+
+from tests.support.classroom import CANVAS, Classroom
+from tests.support.marking_pages import ATTACKS
+from tests.support.marks import TINY
+
+COMMENT = '=1+1, "Gödel" </textarea><img src=x onerror=alert(1)>\n- $x^2$'
+
+
+@pytest.fixture
+def room(tmp_path, monkeypatch):
+    """Ada's answer is long, and Bob's is full of markup."""
+    room = Classroom(tmp_path, monkeypatch, TINY)
+    model = {"cell_type": "markdown", "id": "q2-answer", "source": "By the platypus."}
+    room.grader.solution.write_text(json.dumps({"cells": [model]}))
+    (tmp_path / "class.csv").write_text(CANVAS + '"Bob, Bob",1202,bob,A,\n')
+    room.hand_in(q2="\n\n".join(ATTACKS))
+    next((tmp_path / "in").iterdir()).rename(tmp_path / "in" / "bobbob_1202_88002_w.ipynb")
+    room.hand_in(q2="A step.\n\n" * 60)
+    room.grade()
+    return room
+
+
+@pytest.fixture
+def open_page(visitor, room):
+    """Each call is another marker's browser."""
+    pages = []
+
+    def visit(width=1300):
+        pages.append(visitor.visit((room.out / "marking" / "q2.html").as_uri(), width, "light"))
+        return pages[-1]
+
+    yield visit
+    for page in pages:
+        page.context.close()
+        assert [problem for problem in page.problems if not problem.startswith("console")] == []
+
+
+def save(page, room):
+    with page.expect_download() as download:
+        page.keyboard.press("Control+s")
+    name = download.value.suggested_filename
+    download.value.save_as(room.out / name.replace(".csv", f" ({len(list(room.out.iterdir()))}).csv"))
+
+
+def mark_ada(page, room, points):
+    page.fill("#student-1 input", points)
+    save(page, room)
+
+
+def test_marks_by_keyboard_survive_a_reload_and_reach_the_grades(room, open_page):
+    page = open_page()
+    page.press("#first-open", "Enter")
+    page.keyboard.type("2,5")
+    page.keyboard.press("Tab")
+    page.keyboard.insert_text(COMMENT)
+    for key in ("Control+Enter", "1", "Tab", "Tab", "Enter"):  # Bob gets the first line of Ada's comment
+        page.keyboard.press(key)
+    assert page.locator("form img").count() == 0
+    page.reload()
+    assert page.inner_text("#progress") == "2 of 2 marked; 2 not in a file yet"
+    save(page, room)
+    assert page.inner_text("#progress") == "2 of 2 marked"
+    assert "\"'=1+1" in next(room.out.glob("manual-*.csv")).read_text("utf8")
+    room.grade()
+    given = [one["questions"]["q2"] for one in json.loads(room.read("grades.json"))["students"]]
+    assert [(one["points"], one["comment"]) for one in given] == [(2.5, COMMENT), (1, COMMENT.splitlines()[0])]
+    assert open_page().input_value("#student-1 textarea") == COMMENT
+
+
+def test_a_marker_corrects_their_own_mark_and_settles_a_conflict(room, open_page):
+    ann, bo = open_page(), open_page()
+    mark_ada(ann, room, "1")
+    mark_ada(ann, room, "2")
+    assert room.grade()["q2"] == "2"
+    mark_ada(bo, room, "4")
+    room.mark("ada,q2,,", "ada,q2,0,")
+    assert "markers disagree" in room.grade()["flags"]
+    bo.reload()
+    mark_ada(bo, room, "3")
+    save(ann, room)
+    assert room.grade()["q2"] == "3"
+    ann.reload()
+    assert ann.input_value("#student-1 input") == "3"
+    mark_ada(ann, room, "")
+    assert room.grade()["to_be_marked"] == "q2"
+
+
+def test_a_file_that_arrives_after_a_new_submission_is_for_the_old_answer(room, open_page):
+    page = open_page()
+    room.hand_in(q2="Another proof.")
+    room.grade()
+    mark_ada(page, room, "3")
+    assert "q2 (had 3 of 4)" in room.grade()["flags"]
+    page.reload()
+    assert page.input_value("#student-1 input") == ""
+    mark_ada(page, room, "3")
+    assert room.grade()["q2"] == "3"
+
+
+def test_too_many_points_hold_the_marker_back(open_page):
+    page = open_page()
+    page.fill("#student-1 input", "44")
+    page.keyboard.press("Enter")
+    assert page.is_visible("#student-1 form:focus-within .bad")
+
+
+def test_without_storage_the_page_warns_and_still_saves(room, open_page):
+    page = open_page()
+    page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('full'); }; }")
+    mark_ada(page, room, "3")
+    assert page.is_visible("#no-storage")
+    assert room.grade()["q2"] == "3"
+
+
+@pytest.mark.parametrize("width", [1300, 360])
+def test_the_rubric_and_the_fields_stay_in_view_beside_a_long_answer(open_page, width):
+    page = open_page(width)
+    page.locator("#student-1 .answer p").nth(30).scroll_into_view_if_needed()
+    guide, form, answer = (page.locator(one).bounding_box() for one in ("#guide", "#student-1 form", "#student-1"))
+    assert 0 <= guide["y"] < form["y"] <= 901 - form["height"]
+    assert answer["width"] >= guide["width"]
+    assert "By the platypus." in page.inner_text("#guide")
+    assert page.evaluate("document.documentElement.scrollWidth") <= width
