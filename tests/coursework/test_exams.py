@@ -103,6 +103,7 @@ def solve_dq_gd(given):
     servers = [given.load_program()(lambda x: x - c, quantize, eta, t) for t in (1, 2, 3)]
     exact = c - c * (1 - eta) ** np.arange(9)
     yield [inputs[-3:], servers, exact[3], servers[-1] - exact[3]]
+    assert -eta * (quantize(inputs[-1]) - inputs[-1]) == 1.5
     corrected = given.load_program("gradient(server)", "gradient(server + eta * e)")
     for t in range(1, 9):
         server = corrected(lambda x: x - c, quantize, eta, t)
@@ -310,7 +311,8 @@ def solve_resting_point(given):
 
 @solves("Keeping a weight at zero")
 def solve_sparsity(given):
-    penalty, x = given("lambda"), given("x")
+    penalty = given("lambda")
+    x = np.array([given(f"x_{t}") for t in (2, 3, 4)])
     replies = list_points(range(-15, 16), 3)
     cmd = xu.soft_threshold(np.append(0, x[:-1]) - replies, penalty)
     rda = -xu.soft_threshold(replies.cumsum(axis=1), penalty * np.arange(1, 4))
