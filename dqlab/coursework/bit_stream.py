@@ -106,9 +106,9 @@ def average_bits(send, receive, vectors, *public):
         got = np.asarray(receive(reader, *public))
         assert got.shape == z.shape, f"receive should return an array of shape {z.shape}, not {got.shape}"
         assert np.array_equal(got, z), (
-            f"vector {number} arrived as another one: {int((got != z).sum())} of {z.size} entries differ"
+            f"receive decoded message {number} of the stream wrongly: expected {z.tolist()}, found {got.tolist()}"
         )
-    assert reader.left == 0, f"{reader.left} bits were left over when all vectors had arrived"
+    assert reader.left == 0, f"{reader.left} bits were left over after receive had decoded all messages"
     return total / len(vectors)
 
 

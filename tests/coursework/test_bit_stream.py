@@ -55,9 +55,9 @@ def test_where_no_process_may_be_started(monkeypatch):
     "send, receive, words",
     [
         (lambda z: z, read_unary, "should return a dq.bits.Message"),
-        (lambda z: unary(z[::-1]), read_unary, "arrived as another one"),
+        (lambda z: unary(z[::-1]), read_unary, "wrongly: expected"),
         (unary, lambda reader: read_unary(reader)[:2], "array of shape"),
-        (lambda z: dq.bits.concatenate([unary(z), unary(z)]), read_unary, "arrived as another one|left over"),
+        (lambda z: dq.bits.concatenate([unary(z), unary(z)]), read_unary, "wrongly: expected|left over"),
         (lambda z: 1 // 0, read_unary, "send failed: ZeroDivisionError"),
         (lambda z: (_ for _ in ()).throw(SystemExit), read_unary, "send ended the process"),
     ],
@@ -78,7 +78,7 @@ def test_a_message_that_does_not_say_where_it_ends():
         value = reader.read(min(9, reader.left))
         return [value % 8, value // 8 % 8, value // 64]
 
-    with pytest.raises(AssertionError, match="arrived as another one"):
+    with pytest.raises(AssertionError, match="wrongly: expected"):
         coursework.average_bits(short, receive, VECTORS)
 
 

@@ -7,19 +7,19 @@ points = 11
 
 @test_case(points=0, hidden=False)
 def test_q6_there_and_back(rank, unrank, np):
-    """The ten types of d = 2, k = 3 have the numbers 0 to 9, and come back."""
+    """The ten types of d = 2 and k = 3 have the ranks 0 to 9, and unrank inverts rank."""
     from dqlab.coursework import checks
     checks.filled_in(rank=rank, unrank=unrank)
     types = [(i, j) for i in range(4) for j in range(4 - i)]
     numbers = [rank(np.array(counts), 3) for counts in types]
-    assert None not in numbers, 'rank returned None: is a return missing?'
-    assert sorted(numbers) == list(range(10)), f'the ten types should have the numbers 0 to 9, not {sorted(numbers)}'
+    assert None not in numbers, f'rank({list(types[numbers.index(None)])}, 3): expected an int, found None. Is a return missing?'
+    assert sorted(numbers) == list(range(10)), f'rank(counts, 3) for all ten types of d = 2: expected each of 0 to 9 once, found {sorted(numbers)}'
     for counts, number in zip(types, numbers, strict=True):
-        assert tuple(unrank(number, 2, 3)) == counts, f'unrank(rank({counts})) is another type'
+        assert tuple(unrank(number, 2, 3)) == counts, f'unrank(rank({list(counts)}, 3), 2, 3): expected {list(counts)}, found {unrank(number, 2, 3)}'
 
 @test_case(points=0, hidden=False)
 def test_q6_long_and_refused(rank, unrank):
-    """A long type comes back exactly, and an eleventh type is refused."""
+    """Large ranks are exact, and a rank out of range raises a ValueError."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(rank=rank, unrank=unrank)
@@ -28,9 +28,9 @@ def test_q6_long_and_refused(rank, unrank):
     except ValueError:
         pass
     else:
-        raise AssertionError('d = 2, k = 3 has ten types, 0 to 9: unrank(10, 2, 3) should raise a ValueError')
+        raise AssertionError('unrank(10, 2, 3): expected a ValueError, found no error. The ranks are 0 to 9.')
     for counts in (np.arange(120) % 4, np.arange(120) % 2, np.eye(120, dtype=int)[60] * 200):
         number = rank(counts, 200)
-        assert isinstance(number, int), f'a rank should be an int, not {type(number).__name__}'
-        assert list(unrank(number, 120, 200)) == counts.tolist(), 'a type of 120 axes and 200 draws came back as another: does a number go through float?'
+        assert isinstance(number, int), f'rank(counts, 200) with d = 120: expected a Python int, found {type(number).__name__}'
+        assert list(unrank(number, 120, 200)) == counts.tolist(), f'unrank(rank(counts, 200), 120, 200): expected {counts}, found {np.asarray(unrank(number, 120, 200))}. Do you compute with floats or NumPy integers?'
 
