@@ -7,17 +7,17 @@ points = 8
 
 @test_case(points=0, hidden=False)
 def test_path(metropolis):
-    """Three nodes in a row, by hand."""
+    """The weights of a path with three nodes are correct."""
     from dqlab.coursework import checks
     checks.filled_in(metropolis=metropolis)
     A = [[0, 1, 0], [1, 0, 1], [0, 1, 0]]
     expected = [[2 / 3, 1 / 3, 0], [1 / 3, 1 / 3, 1 / 3], [0, 1 / 3, 2 / 3]]
     import numpy as np
-    checks.close(metropolis(np.array(A)), expected, 'metropolis of three nodes in a row')
+    checks.close(metropolis(np.array(A)), expected, f'metropolis({A})')
 
 @test_case(points=0, hidden=False)
 def test_two_pieces(metropolis):
-    """Two pairs without a line between them are refused."""
+    """A graph with two connected components raises a ValueError."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(metropolis=metropolis)
@@ -25,31 +25,31 @@ def test_two_pieces(metropolis):
     try:
         metropolis(A)
     except ValueError as refusal:
-        assert 'connected' in str(refusal), f"the message should contain 'connected', it is: {refusal}"
-        assert '2' in str(refusal), f'the message should tell that there are 2 pieces, it is: {refusal}'
+        assert 'connected' in str(refusal), f"metropolis({A.tolist()}): expected 'connected' in the error message, found '{refusal}'"
+        assert '2' in str(refusal), f"metropolis({A.tolist()}): expected the number of components, 2, in the error message, found '{refusal}'"
     else:
-        raise AssertionError('two pairs without a line between them can never agree: raise a ValueError')
+        raise AssertionError(f'metropolis({A.tolist()}): expected a ValueError, found no error. The graph is not connected.')
 
 @test_case(points=0, hidden=False)
 def test_refuses_other_tables(metropolis):
-    """Lines that go one way, and a line from a node to itself, are refused; the argument stays as it is."""
+    """An asymmetric matrix or a self-loop raises a ValueError, and the argument is unchanged."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(metropolis=metropolis)
-    for A, what in (([[0, 1, 0], [0, 0, 1], [0, 1, 0]], 'a line that goes one way only'), ([[1, 1, 0], [1, 0, 1], [0, 1, 0]], 'a node that is joined to itself')):
+    for A, what in (([[0, 1, 0], [0, 0, 1], [0, 1, 0]], 'is not symmetric'), ([[1, 1, 0], [1, 0, 1], [0, 1, 0]], 'has a self-loop')):
         try:
             metropolis(np.array(A))
         except ValueError:
             continue
-        raise AssertionError(f'{what} should raise a ValueError')
+        raise AssertionError(f'metropolis({A}): expected a ValueError, found no error. The matrix {what}.')
     A = np.array([[0, 1, 0], [1, 0, 1], [0, 1, 0]])
     kept = A.copy()
     metropolis(A)
-    assert np.array_equal(A, kept), 'metropolis changes its argument: work on a copy'
+    assert np.array_equal(A, kept), f'metropolis({kept.tolist()}): expected an unchanged argument, found {A.tolist()} after the call'
 
 @test_case(points=0, hidden=False)
 def test_beta_is_how_gossip_shrinks(beta, me):
-    """In the long run, gossip in your network shrinks a disagreement by beta a round."""
+    """In the long run, a round of gossip multiplies the distance from the mean by beta."""
     import numpy as np
     from dqlab import coursework
     from dqlab.coursework import checks
@@ -59,5 +59,5 @@ def test_beta_is_how_gossip_shrinks(beta, me):
     for _ in range(400):
         x = W @ (x - x.mean())
         factor, x = (np.linalg.norm(x), x / np.linalg.norm(x))
-    assert abs(beta - factor) < 0.005, f'in your network a disagreement shrinks by {factor:.3f} a round in the end, not by {float(beta):.3f}'
+    assert abs(beta - factor) < 0.005, f'beta: expected about {factor:.3f}, the factor in a simulation of gossip, found {float(beta):.3f}'
 

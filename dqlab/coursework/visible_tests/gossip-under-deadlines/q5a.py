@@ -7,31 +7,31 @@ points = 5
 
 @test_case(points=0, hidden=False)
 def test_one_sheet(batch_gradients):
-    """With one sheet a node nothing is random; a node without a batch has a gradient of 0."""
+    """The gradient is exact with one sample per node, and is 0 for an empty batch."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(batch_gradients=batch_gradients)
     X, sheets = (np.array([[0.5, 0.0], [0.25, 1.0]]), np.array([[[1.0, -1.0]], [[1.0, 1.0]]]))
     G = batch_gradients(X, sheets, np.array([3, 0]), np.random.default_rng(0))
-    checks.close(G, [[-0.5, 1.0], [0.0, 0.0]], 'gradients')
+    checks.close(G, [[-0.5, 1.0], [0.0, 0.0]], 'batch_gradients([[0.5, 0], [0.25, 1]], [[[1, -1]], [[1, 1]]], [3, 0], rng)')
 
 @test_case(points=0, hidden=False)
 def test_with_replacement(batch_gradients):
-    """Sheets are drawn with replacement: a batch may have the same sheet twice, and more than there are."""
+    """Samples are drawn with replacement."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(batch_gradients=batch_gradients)
     sheets, rng = (np.array([[[-1.0], [1.0]]]), np.random.default_rng(0))
     draws = {float(batch_gradients(np.zeros((1, 1)), sheets, np.array([2]), rng)[0, 0]) for _ in range(60)}
-    assert draws == {-1.0, 0.0, 1.0}, f'of two sheets, -1 and 1, a batch of two is both, or one of them twice: its gradient at 0 is -1, 0 or 1. In 60 draws it was {sorted(draws)}'
+    assert draws == {-1.0, 0.0, 1.0}, f'batch_gradients([[0]], [[[-1], [1]]], [2], rng): expected the values -1, 0 and 1 in 60 calls, found {sorted(draws)}. Draw with replacement.'
 
 @test_case(points=0, hidden=False)
 def test_own_draws(batch_gradients):
-    """Two nodes with the same sheets draw their own."""
+    """Two nodes draw their batches independently."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(batch_gradients=batch_gradients)
     sheets, rng = (np.array([[[-1.0], [1.0]]] * 2), np.random.default_rng(0))
     draws = [batch_gradients(np.zeros((2, 1)), sheets, np.array([1, 1]), rng) for _ in range(40)]
-    assert any((one[0, 0] != one[1, 0] for one in draws)), 'two nodes with the same two sheets drew the same one forty times: every village draws its own'
+    assert any((one[0, 0] != one[1, 0] for one in draws)), 'batch_gradients([[0], [0]], [[[-1], [1]], [[-1], [1]]], [1, 1], rng): expected different rows in some of 40 calls, found equal rows in all. Draw new indices for each node.'
 

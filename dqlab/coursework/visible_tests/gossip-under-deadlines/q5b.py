@@ -7,32 +7,33 @@ points = 7
 
 @test_case(points=0, hidden=False)
 def test_shapes(quantimed):
-    """Three rounds of two villages: shapes, the start, and the clock."""
+    """The shapes, the initial models and the elapsed seconds are correct."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(quantimed=quantimed)
     W, sheets = (np.array([[0.5, 0.5], [0.5, 0.5]]), np.zeros((2, 4, 5)))
     V, start = (np.full((3, 2), 20.0), np.linspace(-0.5, 0.5, 5))
     found = quantimed(W, sheets, start, 0.2, 0.5, 0.25, 4, 80.0, V, np.random.default_rng(0))
-    assert isinstance(found, tuple) and len(found) == 2, 'quantimed returns two arrays: models and seconds'
-    assert np.shape(found[0]) == (4, 2, 5), f'models should have shape (4, 2, 5), not {np.shape(found[0])}'
-    checks.close(found[0][0], np.tile(start, (2, 1)), 'the models of round 0')
-    checks.close(found[1], [0.0, 0.5, 1.0, 1.5], 'seconds')
+    call = 'quantimed with T = 3, n = 2, d = 5, deadline=0.25, width=4, bandwidth=80'
+    assert isinstance(found, tuple) and len(found) == 2, f'{call}: expected a tuple (models, seconds), found {found!r:.80}'
+    assert np.shape(found[0]) == (4, 2, 5), f'{call}: expected models of shape (4, 2, 5), found {np.shape(found[0])}'
+    checks.close(found[0][0], np.tile(start, (2, 1)), f'models[0] of {call}')
+    checks.close(found[1], [0.0, 0.5, 1.0, 1.5], f'the seconds of {call}')
 
 @test_case(points=0, hidden=False)
 def test_one_round_by_hand(quantimed):
-    """One round of two villages by hand, in which nothing is random: one has read a sheet, the other 0.9 of one."""
+    """One round is correct when one node finishes one sample and the other finishes none."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(quantimed=quantimed)
     W, sheets = (np.array([[0.75, 0.25], [0.25, 0.75]]), np.array([[[-1.0]], [[-1.0]]]))
     V, rng = (np.array([[10.0, 9.0]]), np.random.default_rng(0))
     X, _ = quantimed(W, sheets, np.array([1.0]), 0.2, 0.5, 0.1, 4, 80.0, V, rng)
-    checks.close(X[1, :, 0], [1 - 0.2 * 0.5 * 2, 1.0], 'the models after a round, 1 less alpha epsilon times the gradient 2, and 1 without a whole sheet,')
+    checks.close(X[1, :, 0], [1 - 0.2 * 0.5 * 2, 1.0], f'models[1, :, 0] of quantimed(W={W.tolist()}, sheets=[[[-1]], [[-1]]], start=[1], alpha=0.2, epsilon=0.5, deadline=0.1, width=4, bandwidth=80, V=[[10, 9]], rng=rng)')
 
 @test_case(points=0, hidden=False)
 def test_neighbours_are_heard_in_messages(quantimed):
-    """What comes from the neighbour is a message of two bits: -1, 0 or 1."""
+    """A node combines its own exact model with its neighbour's rounded message."""
     import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(quantimed=quantimed)
@@ -40,5 +41,5 @@ def test_neighbours_are_heard_in_messages(quantimed):
     V, start = (np.full((1, 2), 0.001), np.full(8, 0.6))
     X, _ = quantimed(W, sheets, start, 0.2, 0.5, 0.1, 2, 80.0, V, np.random.default_rng(0))
     heard = (X[1] - 0.75 * 0.6) / 0.25
-    assert np.allclose(heard, np.round(heard), atol=1e-09), f'a village keeps 1 - epsilon + epsilon w_ii = 0.75 of its own model, exact, and adds epsilon w_ij = 0.25 of what it hears, -1, 0 or 1; here it would have heard {np.round(heard[0, 0], 3)}'
+    assert np.allclose(heard, np.round(heard), atol=1e-09), f"models[1] of quantimed with n = 2, all weights 0.5, start=np.full(8, 0.6), epsilon=0.5, width=2 and empty batches: expected entries 0.45 or 0.7, found {np.unique(np.round(X[1], 3))}. A node adds 0.75 times its exact model and 0.25 times its neighbour's message."
 
