@@ -104,9 +104,10 @@ def test_links_lead_somewhere(path):
     "page", sorted(page for page in PAGES if (ROOT / f"{page}.ipynb").is_file() and "coursework" not in page)
 )
 def test_every_chapter_ends_with_its_assignment(page):
-    last = nbformat.read(ROOT / f"{page}.ipynb", as_version=4).cells[-1].source
+    last = prose(ROOT / f"{page}.ipynb").split("## Take-away")[1].split("## Notes on the paper")[0]
     links = dict(re.findall(r"\[([^\]]+)\]\(\.\./coursework/([\w.-]+)\)", last.split("**Coursework.**")[-1]))
     titles = {cells(path, "markdown")[0].source.splitlines()[0].removeprefix("# "): path.name for path in NOTEBOOKS}
+    titles |= {title.partition(".")[0]: name for title, name in titles.items()}  # "Assignment 1"
     titles["The communication-budget challenge"] = "challenge.md"
     assert any(titles.get(words) == name for words, name in links.items()), links
 
