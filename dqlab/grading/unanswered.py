@@ -12,6 +12,7 @@ from typing import Any
 from . import answers, notebooks
 from .authorship import released
 from .autograder import Autograder, Question
+from .handing_out import install_cell
 from .notebooks import Cell
 
 HANDED_OUT = re.compile(r"\w+-(text|answer|check)(-\d+)?")
@@ -56,7 +57,7 @@ def find_questions(cells: Sequence[Cell], autograder: Autograder, found: dict[st
     known = {released.normalize(line) for text in texts for line in text.splitlines()}
     placed = list(zip(cells, answers.places(cells, questions)))
     own = [
-        (_remove_known(cell.source, known, place), cell, place) for cell, place in placed if cell.id != "page-install"
+        (_remove_known(cell.source, known, place), cell, place) for cell, place in placed if cell.id != install_cell.ID
     ]
     own = [(text, cell, place) for text, cell, place in own if not answers.is_blank(Cell(cell.kind, text))]
     if any(cell.pictures for cell in cells if cell.kind != "code"):  # one photograph may hold several answers

@@ -44,7 +44,7 @@ def save(page, room):
     with page.expect_download() as download:
         page.keyboard.press("Control+s")
     name = download.value.suggested_filename
-    download.value.save_as(room.out / name.replace(".csv", f" ({len(list(room.out.iterdir()))}).csv"))
+    download.value.save_as(room.out / name.replace(".csv", f" ({len(list(room.out.glob('manual*')))}).csv"))
 
 
 def mark_ada(page, room, points):
