@@ -7,7 +7,7 @@ points = 6
 
 @test_case(points=0, hidden=False)
 def test_transmit_answers_with_three_things(transmit):
-    """A vector within the range is sent with four cells on [-2, 2]."""
+    """A vector in the domain is sent with four cells on [-2, 2]."""
     import numpy as np
     import dqlab as dq
     from dqlab.coursework import checks

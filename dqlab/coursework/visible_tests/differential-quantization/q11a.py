@@ -15,7 +15,7 @@ def test_heavy_ball_begins_as_gradient_descent(descend_hb):
     small = dq.problems.random_spectrum(9.0, dq.stream(1, 'visible'), n=3)
     call = 'descend_hb(test_problem, UniformScalar(16, 3), [60] * 4, [0, 0, 0])'
     got = descend_hb(small, dq.quantizers.UniformScalar(16, 3), np.full(4, 60.0), np.zeros(3))
-    assert got is not None, f'{call}: expected a Descent, found None. Is a return missing?'
+    assert hasattr(got, 'iterates'), f'descend_hb(...): expected a Descent, found {type(got).__name__}. Return Descent(iterates, errors, outside, nbits).'
     assert np.shape(got.iterates) == (5, 3), f'{call}.iterates: expected shape (5, 3), found {np.shape(got.iterates)}'
     stepsize = (2 / (np.sqrt(small.L) + np.sqrt(small.mu))) ** 2
     u0 = dq.problems.gradient(small, np.zeros(3))
@@ -30,6 +30,7 @@ def test_heavy_ball_takes_errors_back(descend_hb):
     checks.filled_in(descend_hb=descend_hb)
     small = dq.problems.random_spectrum(9.0, dq.stream(1, 'visible'), n=3)
     got = descend_hb(small, dq.quantizers.UniformScalar(16, 3), np.full(4, 60.0), np.zeros(3))
+    assert hasattr(got, 'iterates'), f'descend_hb(...): expected a Descent, found {type(got).__name__}. Return Descent(iterates, errors, outside, nbits).'
     x, e = (got.iterates, got.errors)
     eta, gamma = ((2 / (np.sqrt(small.L) + np.sqrt(small.mu))) ** 2, 0.25)
     q = (x[1] + gamma * (x[1] - x[0]) - x[2]) / eta
@@ -45,6 +46,7 @@ def test_heavy_ball_stays_on_its_path(descend_hb):
     checks.filled_in(descend_hb=descend_hb)
     small = dq.problems.random_spectrum(9.0, dq.stream(1, 'visible'), n=3)
     got = descend_hb(small, dq.quantizers.UniformScalar(16, 3), np.full(5, 60.0), np.zeros(3))
+    assert hasattr(got, 'iterates'), f'descend_hb(...): expected a Descent, found {type(got).__name__}. Return Descent(iterates, errors, outside, nbits).'
     eta, gamma = ((2 / (np.sqrt(small.L) + np.sqrt(small.mu))) ** 2, 0.25)
     before = x = np.zeros(3)
     for t in range(5):

@@ -32,7 +32,7 @@ def test_cheapest_is_there(cheapest, problem, D, n):
     levels, bits = cheapest
     quantizer = dq.quantizers.UniformScalar(int(levels), n)
     step = int(bits // dq.quantizers.nbits(quantizer))
-    assert step <= 1000, f'cheapest[1]: expected the bits of at most 1000 messages, found those of {step}'
+    assert 1 <= step <= 1000, f'cheapest[1]: expected the total length of 1 to 1000 messages of {dq.quantizers.nbits(quantizer)} bits each, found {bits}'
     if np.sqrt(n) / levels >= 1:
         raise AssertionError(f"cheapest[0]: expected a K with rho' < 1, found {levels}")
     away = dq.algorithms.dq_gd(problem, quantizer, steps=step).distance / D

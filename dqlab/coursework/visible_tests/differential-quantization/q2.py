@@ -15,7 +15,7 @@ def test_descend_has_the_right_shapes(descend):
     small = dq.problems.random_spectrum(4.0, dq.stream(1, 'visible'), n=3)
     call = 'descend(test_problem, UniformScalar(16, 3), [30] * 5, [0, 0, 0])'
     got = descend(small, dq.quantizers.UniformScalar(16, 3), np.full(5, 30.0), np.zeros(3))
-    assert got is not None, f'{call}: expected a Descent, found None. Is a return missing?'
+    assert hasattr(got, 'iterates'), f'descend(...): expected a Descent, found {type(got).__name__}. Return Descent(iterates, errors, outside, nbits).'
     assert np.shape(got.iterates) == (6, 3), f'{call}.iterates: expected shape (6, 3), found {np.shape(got.iterates)}'
     assert np.shape(got.errors) == (5, 3), f'{call}.errors: expected shape (5, 3), found {np.shape(got.errors)}'
     assert np.shape(got.outside) == (5,), f'{call}.outside: expected shape (5,), found {np.shape(got.outside)}'
@@ -30,9 +30,10 @@ def test_descend_keeps_its_own_account(descend):
     checks.filled_in(descend=descend)
     small = dq.problems.random_spectrum(4.0, dq.stream(1, 'visible'), n=3)
     got = descend(small, dq.quantizers.UniformScalar(16, 3), np.full(5, 30.0), np.zeros(3), memory=0.0)
+    assert hasattr(got, 'iterates'), f'descend(...): expected a Descent, found {type(got).__name__}. Return Descent(iterates, errors, outside, nbits).'
     eta = 2 / (small.L + small.mu)
     u0 = dq.problems.gradient(small, np.zeros(3))
-    checks.close(got.iterates[1], -eta * (u0 + got.errors[0]), 'descend(test_problem, UniformScalar(16, 3), [30] * 5, [0, 0, 0], memory=0).iterates[1], compared with -eta * (u_0 + errors[0])')
+    checks.close(got.iterates[1], -eta * (u0 + got.errors[0]), 'descend(test_problem, UniformScalar(16, 3), [30] * 5, [0, 0, 0], memory=0).iterates[1], compared with -eta * (u_0 + errors[0]), where errors[0] must be q_0 - u_0')
 
 @test_case(points=0, hidden=False)
 def test_descend_reports_and_changes_nothing(descend):
@@ -46,6 +47,7 @@ def test_descend_reports_and_changes_nothing(descend):
     kept = start.copy()
     call = 'descend(test_problem, UniformScalar(16, 3), [0.001, 900, 900], x0)'
     got = descend(small, dq.quantizers.UniformScalar(16, 3), ranges, start)
+    assert hasattr(got, 'iterates'), f'descend(...): expected a Descent, found {type(got).__name__}. Return Descent(iterates, errors, outside, nbits).'
     assert np.array_equal(start, kept), f'x0 after {call}: expected the unchanged {kept}, found {start}. Work on a copy of x0.'
     assert list(map(bool, got.outside)) == [True, False, False], f'{call}.outside: expected [True, False, False], found {list(map(bool, got.outside))}'
 
@@ -59,6 +61,7 @@ def test_descend_remembers_its_share(descend):
     small = dq.problems.random_spectrum(4.0, dq.stream(1, 'visible'), n=3)
     call = 'descend(test_problem, UniformScalar(16, 3), [30] * 5, [0, 0, 0], memory=0.5)'
     got = descend(small, dq.quantizers.UniformScalar(16, 3), np.full(5, 30.0), np.zeros(3), memory=0.5)
+    assert hasattr(got, 'iterates'), f'descend(...): expected a Descent, found {type(got).__name__}. Return Descent(iterates, errors, outside, nbits).'
     eta, owed = (2 / (small.L + small.mu), 0.5 * got.errors[0])
     sent = (got.iterates[1] - got.iterates[2]) / eta - got.errors[1]
     right = dq.problems.gradient(small, got.iterates[1] + eta * owed) - owed
