@@ -32,5 +32,9 @@ def test_q6_long_and_refused(rank, unrank):
     for counts in (np.arange(120) % 4, np.arange(120) % 2, np.eye(120, dtype=int)[60] * 200):
         number = rank(counts, 200)
         assert isinstance(number, int), f'rank(counts, 200) with d = 120: expected a Python int, found {type(number).__name__}'
-        assert list(unrank(number, 120, 200)) == counts.tolist(), f'unrank(rank(counts, 200), 120, 200): expected {counts}, found {np.asarray(unrank(number, 120, 200))}. Do you compute with floats or NumPy integers?'
+        found = list(unrank(number, 120, 200))
+        call = f"unrank(rank(counts, 200), 120, 200) with counts = {np.array2string(counts, threshold=8, edgeitems=4, separator=', ')}"
+        assert len(found) == 120, f'{call}: expected 120 counts, found {len(found)}'
+        for i, count in enumerate(counts):
+            assert found[i] == count, f'{call}: expected {count} at index {i}, found {found[i]}. If small ranks work, check that you compute with Python integers only.'
 
