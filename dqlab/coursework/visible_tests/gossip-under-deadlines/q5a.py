@@ -23,7 +23,7 @@ def test_with_replacement(batch_gradients):
     checks.filled_in(batch_gradients=batch_gradients)
     sheets, rng = (np.array([[[-1.0], [1.0]]]), np.random.default_rng(0))
     draws = {float(batch_gradients(np.zeros((1, 1)), sheets, np.array([2]), rng)[0, 0]) for _ in range(60)}
-    assert draws == {-1.0, 0.0, 1.0}, f'batch_gradients([[0]], [[[-1], [1]]], [2], rng): expected the values -1, 0 and 1 in 60 calls, found {sorted(draws)}. Draw with replacement.'
+    assert draws == {-1.0, 0.0, 1.0}, f'batch_gradients([[0]], [[[-1], [1]]], [2], rng): expected the values -1, 0 and 1 in 60 calls, found {sorted(draws)}. Average sizes[i] samples, drawn with replacement.'
 
 @test_case(points=0, hidden=False)
 def test_own_draws(batch_gradients):

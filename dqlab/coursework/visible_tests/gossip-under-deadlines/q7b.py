@@ -8,19 +8,22 @@ points = 8
 @test_case(points=0, hidden=False)
 def test_design(design, seconds, villages):
     """The design has an integer width, and a deadline that leaves no batch empty."""
+    import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(design=design, seconds=seconds)
     assert isinstance(design, dict) and set(design) == {'deadline', 'width'}, f"design: expected a dictionary with the keys 'deadline' and 'width', found {design}"
     width = design['width']
     assert width == int(width) and width >= 2, f"design['width']: expected an integer of at least 2, found {width}"
     assert design['deadline'] * villages.slow >= 1 - 1e-09, f"design['deadline']: expected at least 1 / v.slow = {1 / villages.slow:.6g}, found {design['deadline']}"
-    assert seconds > 0, f'seconds: expected a positive number, found {seconds}'
+    assert np.all(seconds > 0), f'seconds: expected a positive number, found {seconds}'
 
 @test_case(points=0, hidden=False)
 def test_whole_rounds(design, seconds, villages, d):
     """The predicted time is an integer multiple of the duration of a round."""
+    import numpy as np
     from dqlab.coursework import checks
     checks.filled_in(design=design, seconds=seconds)
+    assert np.ndim(seconds) == 0, f'seconds: expected one number, found shape {np.shape(seconds)}. Does a later cell overwrite it?'
     each = design['deadline'] + d * design['width'] / villages.bandwidth
     rounds = seconds / each
     assert round(rounds) >= 1 and abs(rounds - round(rounds)) < 0.001, f'seconds: expected an integer multiple of {each:.4g}, the time to compute and send in one round, found {seconds:.4g}, which is {rounds:.3f} rounds'
@@ -36,7 +39,7 @@ def test_neighbours_are_no_better(design, me):
     deadline = float(design['deadline'])
     bits = int(design['width'])
     here = seconds_to_target(me, deadline, bits)
-    assert here < 1000000000.0, f'design = {design}: expected a finite predicted time, found that the target is never reached'
+    assert here < 1000000000.0, f'design with deadline {deadline:.4g} and width {bits}: expected a finite predicted time, found that the target is never reached'
     for change, other in {'a shorter deadline': (max(deadline / 2, least), bits), 'twice the deadline': (2 * deadline, bits), 'one more bit per coordinate': (deadline, bits + 1), 'one bit fewer per coordinate': (deadline, max(bits - 1, 2))}.items():
-        assert seconds_to_target(me, *other) > 0.95 * here, f'design = {design}: expected the fastest design, found that {change} saves at least 5% of the time'
+        assert seconds_to_target(me, *other) > 0.95 * here, f'design with deadline {deadline:.4g} and width {bits}: expected the fastest design, found that {change} saves at least 5% of the time'
 
