@@ -35,6 +35,7 @@ def test_two_workers_and_a_downlink(qrda):
         return v / 2
     slopes = [-4.0, 0.0, 4.0]
     x = qrda(lambda m, x, t: np.array([slopes[t - 1] * (m == 0)]), [same, same], half, 1, 3, 1.0, 0.25, 1.0)
+    assert np.shape(x) == (4, 1), f'qrda(dim=1, steps=3) with two workers: expected shape (4, 1), found {np.shape(x)}'
     assert np.allclose(x[:, 0], [0, 0.375, 0.25, 0]), f'qrda(dim=1, steps=3, stepsize=1, penalty=0.25, delta=1) with two workers whose gradients are -4, 0, 4 and 0, 0, 0, and downlink(v) = v / 2: expected [0, 0.375, 0.25, 0], found {x[:, 0]}. The replies should be -1, 0, 1, and the update that of RDA.'
 
 @test_case(points=0, hidden=False)
