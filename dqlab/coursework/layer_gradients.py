@@ -95,7 +95,9 @@ def score_codec(
     if not isinstance(budget, (int, np.integer)) or budget < 1:
         raise ValueError(f"budget: expected a positive integer number of bytes, got {budget!r}")
     message, decoded = round_trip(encode, decode, (gradient, int(budget)), ())
-    assert len(message) <= budget, f"the message has {len(message)} bytes, and the budget is {budget}"
+    encoder_name = getattr(encode, "__name__", "encode")
+    call = f"{encoder_name}(gradient, {budget})"
+    assert len(message) <= budget, f"{call}: the message has {len(message)} bytes, and the budget is {budget}"
     assert decoded.shape == gradient.shape, f"the decoder should return shape {gradient.shape}, not {decoded.shape}"
     error = float(np.sum((decoded - gradient) ** 2) / np.sum(gradient**2))
     bound = reverse_waterfilling(np.mean(gradient**2, axis=1), 8 * budget / gradient.size).error

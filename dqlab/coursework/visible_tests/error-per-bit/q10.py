@@ -7,7 +7,7 @@ points = 8
 
 @test_case(points=0, hidden=False)
 def test_q10_first_target(encode_low_rank, decode_low_rank, gradient):
-    """Your own gradient fits the budget and arrives below the bound."""
+    """Your own gradient fits the budget and has an error below the bound."""
     from dqlab import coursework
     from dqlab.coursework import checks
     checks.filled_in(encode_low_rank=encode_low_rank, decode_low_rank=decode_low_rank)

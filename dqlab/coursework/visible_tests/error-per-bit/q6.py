@@ -7,7 +7,7 @@ points = 14
 
 @test_case(points=0, hidden=False)
 def test_q6_arrives(encode_symbols, decode_symbols):
-    """Short sequences arrive in the right order, and so does the empty one."""
+    """Short sequences and the empty one are decoded exactly."""
     import numpy as np
     from dqlab import coursework
     from dqlab.coursework import checks
