@@ -186,10 +186,11 @@ def _choose_verdict(rows: list[Row], current: list[Row]) -> _Verdict | None:
     standing = select_standing(current) if current else select_standing(rows)[-1:]
     if not standing:
         return None
-    if conflict := describe_conflict(standing):
-        return _Verdict(None, "", True, conflict)
     comments = dict.fromkeys(_find_comment(row, rows) for row in standing)
-    return _Verdict(standing[0].line.points, "\n".join(filter(None, comments)), bool(current))
+    comment = "\n".join(filter(None, comments))
+    if conflict := describe_conflict(standing):
+        return _Verdict(None, comment, True, conflict)
+    return _Verdict(standing[0].line.points, comment, bool(current))
 
 
 def _find_comment(row: Row, rows: list[Row]) -> str:

@@ -88,6 +88,7 @@ def _given(number, grade, mark, cells):
         "anchor": f"student-{number + 1}",
         "student": grade.student,
         "in_table": plain(grade.student),
+        "source": "\n\n".join(cell["source"] for cell in cells if cell["kind"] != "code"),
         "mark": mark,
         "reason": grade.reason,
         "cells": [whole(cell) for cell in cells],

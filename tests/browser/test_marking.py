@@ -64,7 +64,7 @@ def test_marks_by_keyboard_survive_a_reload_and_reach_the_grades(room, open_page
     page.reload()
     assert page.inner_text("#progress") == "2 of 2 marked; 2 not in a file yet"
     save(page, room)
-    assert page.inner_text("#progress") == "2 of 2 marked"
+    assert page.inner_text("#progress") == "2 of 2 marked; 2 not read by the grader yet"
     assert "\"'=1+1" in next(room.out.glob("manual-*.csv")).read_text("utf8")
     room.grade()
     given = [one["questions"]["q2"] for one in json.loads(room.read("grades.json"))["students"]]
@@ -94,12 +94,40 @@ def test_a_file_that_arrives_after_a_new_submission_is_for_the_old_answer(room, 
     page = open_page()
     room.hand_in(q2="Another proof.")
     room.grade()
+    page.fill("#student-1 textarea", "A gap")
     mark_ada(page, room, "3")
     assert "q2 (had 3 of 4)" in room.grade()["flags"]
     page.reload()
     assert page.input_value("#student-1 input") == ""
     mark_ada(page, room, "3")
     assert room.grade()["q2"] == "3"
+    assert "A gap" in room.read("feedback/ada.html")
+
+
+def test_an_old_draft_does_not_overrule_a_colleague(room, open_page):
+    page = open_page()
+    page.fill("#student-1 input", "1")
+    room.mark("ada,q2,,", "ada,q2,4,Complete")
+    room.grade()
+    page.reload()
+    assert "they have 4" in page.inner_text("#student-1 form")
+    page.fill("#student-1 textarea", "Untidy")
+    save(page, room)
+    assert "markers disagree" in room.grade()["flags"]
+    page.click("#student-1 [name=discard]")
+    assert page.input_value("#student-1 input") == "4"
+    page.reload()
+    assert page.input_value("#student-1 textarea") == "Complete\nUntidy"
+
+
+def test_the_fields_do_not_move_under_a_double_click(open_page):
+    page = open_page()
+    page.fill("#student-1 input", "4")
+    page.fill("#student-2 textarea", "\n".join(word * 12 for word in ("one ", "two ", "three ")))
+    page.locator("#student-1 .answer p").nth(30).scroll_into_view_if_needed()
+    page.dblclick("#student-1 input", position={"x": 12, "y": 12})
+    page.keyboard.type("3")
+    assert (page.input_value("#student-1 input"), page.input_value("#student-1 textarea")) == ("3", "")
 
 
 def test_too_many_points_hold_the_marker_back(open_page):

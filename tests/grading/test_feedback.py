@@ -40,7 +40,7 @@ def test_the_marker_sees_a_comment_as_the_student_does():
     (page,) = marking.pages(TINY, [marked], {}, {}).values()
     shown = "<math><mi>x</mi></math> &lt;b&gt;costs $5 or $6"
     assert shown in feedback.student_page(TINY, marked)
-    assert f'mathjax_ignore">Your comment: {shown}' in page
+    assert f'mathjax_ignore">In the feedback: {shown}' in page
 
 
 def test_the_overview_shows_names_as_text(tmp_path):

@@ -24,8 +24,8 @@ class Row(NamedTuple):
 
     @property
     def token(self) -> str:
-        """A name that stays when the file is renamed or sorted."""
-        return self.edit or "typed-" + fingerprints.digest([str(self.line.points), self.line.comment])
+        """A name that stays when the file is sorted."""
+        return self.edit or "typed-" + fingerprints.digest([self.file, str(self.line.points), self.line.comment])
 
 
 def select_standing(rows: Sequence[Row]) -> list[Row]:

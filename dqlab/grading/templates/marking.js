@@ -5,7 +5,6 @@
   const forms = [...document.querySelectorAll("form.mark")];
   const toolbar = document.getElementById("toolbar");
   const marker = document.getElementById("marker");
-  const reusable = document.getElementById("reusable");
   const prefix = `dqlab-marks/${toolbar.dataset.assignment}/`;
   const students = new Set(forms.map((form) => form.dataset.student));
   const unstored = {}; // what the browser refused to store
@@ -38,7 +37,7 @@
     return Object.entries(readStorage())
       .filter(([key]) => key.startsWith(`${prefix}edits/`))
       .map(([, value]) => JSON.parse(value))
-      .filter((edit) => students.has(edit.student));
+      .filter((edit) => students.has(edit?.student));
   }
 
   // These names increase even if the computer's clock is set back.
@@ -60,23 +59,33 @@
   const isInvalid = (form) => form.points.value.trim() !== "" && readPoints(form) === "";
   const splitComment = (form) => form.comment.value.split("\n").map((line) => line.trim()).filter(Boolean);
 
-  function record(form) {
-    const { student, question, answer, replaces } = form.dataset;
+  // This browser's entry, until the grader has read it. Then the grader's result counts: a colleague may have corrected it.
+  function findDraft(form, stored) {
+    const edit = JSON.parse(stored[buildKey(form)] ?? "null");
+    return edit && !form.dataset.replaces.split(" ").includes(edit.edit) ? edit : null;
+  }
+
+  function record(form, hasNewPoints) {
+    const { student, question, answer } = form.dataset;
+    // A comment must not let an old draft overrule the marks that colleagues have given since.
+    const draft = hasNewPoints ? null : findDraft(form, readStorage());
+    const { replaces } = draft ?? form.dataset;
     const fields = { typed: form.points.value, points: readPoints(form), comment: form.comment.value };
     store(buildKey(form), JSON.stringify({ student, question, answer, replaces, edit: nameEdit(), ...fields }));
     showProgress();
   }
 
+  function discard(form) {
+    store(buildKey(form), "null");
+    restore();
+  }
+
   function restore() {
     const stored = readStorage();
     for (const form of forms) {
-      const edit = JSON.parse(stored[buildKey(form)] ?? "null");
-      // Once the grader has read a mark, the page shows the grader's result: a colleague may have corrected it.
-      const wasRead = edit?.points && form.dataset.replaces.split(" ").includes(edit.edit);
-      if (edit && !wasRead) {
-        form.points.value = edit.typed;
-        form.comment.value = edit.comment;
-      }
+      const draft = findDraft(form, stored);
+      form.points.value = draft?.typed ?? form.points.defaultValue;
+      form.comment.value = draft?.comment ?? form.comment.defaultValue;
     }
     marker.value = stored["dqlab-marker"] ?? "";
     showProgress();
@@ -88,14 +97,21 @@
   }
 
   function showProgress() {
+    const stored = readStorage();
     for (const form of forms) {
+      form.classList.toggle("draft", findDraft(form, stored) !== null);
       form.points.setAttribute("aria-invalid", isInvalid(form));
       form.querySelector(".bad").hidden = !isInvalid(form);
       document.querySelector(`nav [href="#${form.closest("section").id}"] .wait`).hidden = readPoints(form) !== "";
     }
     const unsaved = countUnsaved();
-    const progress = `${forms.filter(readPoints).length} of ${forms.length} marked`;
-    document.getElementById("progress").textContent = unsaved ? `${progress}; ${unsaved} not in a file yet` : progress;
+    const unread = forms.filter((form) => findDraft(form, stored)?.points).length;
+    const invalid = readEdits().find((edit) => edit.typed.trim() && !edit.points);
+    const parts = [`${forms.filter(readPoints).length} of ${forms.length} marked`];
+    if (unsaved) parts.push(`${unsaved} not in a file yet`);
+    else if (unread) parts.push(`${unread} not read by the grader yet`);
+    if (invalid) parts.push(`invalid points for ${invalid.student} in ${invalid.question}`);
+    document.getElementById("progress").textContent = parts.join("; ");
   }
 
   // Each line of another answer's comment is offered, the most frequent first.
@@ -105,8 +121,7 @@
       for (const line of splitComment(other)) uses.set(line, [...(uses.get(line) ?? []), other]);
     }
     const sorted = [...uses].sort((a, b) => b[1].length - a[1].length);
-    reusable.replaceChildren(...sorted.map(([line, others]) => buildOffer(form, line, others)));
-    form.append(reusable);
+    form.querySelector(".reusable").replaceChildren(...sorted.map(([line, others]) => buildOffer(form, line, others)));
   }
 
   function buildOffer(form, line, others) {
@@ -116,7 +131,7 @@
     button.textContent = points ? `${line} [${points}]` : line;
     button.addEventListener("click", () => {
       if (!splitComment(form).includes(line)) form.comment.value = `${form.comment.value.trim()}\n${line}`.trim();
-      record(form);
+      record(form, false);
     });
     return button;
   }
@@ -159,10 +174,11 @@
   }
 
   for (const form of forms) {
-    form.addEventListener("input", () => record(form));
+    form.addEventListener("input", (event) => record(form, event.target === form.points));
     form.addEventListener("keydown", (event) => navigate(event, form));
     form.addEventListener("submit", (event) => event.preventDefault());
-    form.addEventListener("focusin", () => form.contains(reusable) || offerComments(form));
+    form.addEventListener("focusin", (event) => event.target.matches("button") || offerComments(form));
+    form.discard.addEventListener("click", () => discard(form));
   }
   marker.addEventListener("input", () => store("dqlab-marker", marker.value));
   document.getElementById("save").addEventListener("click", save);
