@@ -49,7 +49,8 @@ def statements(docname: str) -> Iterator[tuple[str, str]]:
 
 def theorems(doctree: nodes.document) -> Iterator[tuple[str, str]]:
     for node in doctree.findall(lambda node: isinstance(node, STATEMENTS)):
-        if title := node.next_node(nodes.title).astext().strip("() ").replace(";", ","):
+        # The source follows a semicolon. With it, a query would cover too little of the entry to match.
+        if title := node.next_node(nodes.title).astext().strip("() ").partition(";")[0]:
             yield title, node["ids"][0]
 
 

@@ -171,7 +171,7 @@ def test_answers_and_solutions_wait_when_all_cells_have_run(lab):
 @pytest.mark.parametrize(
     ("start", "link", "file", "shown"),
     [
-        ("precision/simq", "Theorem 11.2", "precision/oracles.ipynb", "Oracles and ℓp geometry"),
+        ("precision/simq", "Theorem 11.2", "precision/oracles.ipynb", "Theorem 11.2 ("),
         ("coursework/warm-up", "student guide", "coursework/student-guide.md", "For students"),
     ],
 )
@@ -179,6 +179,6 @@ def test_a_link_in_a_students_copy_opens_the_neighbour(lab, start, link, file, s
     page = lab.open(start, "course")
     page.get_by_role("link", name=link).first.click()
     page.wait_for_function("file => jupyterapp.shell.currentWidget?.context?.path === file", arg=f"course/{file}")
-    target = page.locator("h1:visible", has_text=shown).first
+    target = page.locator("h1:visible, blockquote:visible", has_text=shown).first
     expect(target).to_be_visible(timeout=90_000)
     page.context.close()
