@@ -13,7 +13,7 @@ from dqlab.grading.exams.pages import render_exam
 from dqlab.grading.exams.source import read_exam
 from dqlab.grading.public import export, leaks
 from tests.conftest import ROOT
-from tests.grading.test_public_copy import WORKSPACE, commit, list_files
+from tests.support.private_course import WORKSPACE, commit, list_files
 
 NAMES = ("final", "midterm")
 QUIZ = """# Quiz
@@ -118,11 +118,3 @@ def test_the_book_excludes_the_sources_and_the_pages(written):
     excluded = yaml.safe_load((ROOT / "_config.yml").read_text(encoding="utf8"))["exclude_patterns"]
     assert len(list(get_matching_files(written))) == 6
     assert list(get_matching_files(written, exclude_patterns=excluded)) == []
-
-
-@pytest.mark.built
-def test_the_built_book_has_no_exam():
-    site = ROOT / "_build" / "html"
-    assert (site / "index.html").is_file(), "build the book first: make book"
-    paths = [path for path in site.rglob("*") if path.suffix in (".html", ".md", ".txt", ".pdf")]
-    assert [path for path in paths if leaks.EXAM.search(path.read_text(encoding="utf8", errors="ignore"))] == []

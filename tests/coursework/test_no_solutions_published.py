@@ -9,6 +9,7 @@ import nbformat
 import pytest
 
 from dqlab.grading import assignments, masters
+from dqlab.grading.public.leaks import EXAM
 from tests.conftest import ROOT
 from tests.support.tiny import tiny
 
@@ -33,6 +34,13 @@ def planted(tmp_path_factory):
     made = assignments.products(master)
     public = [made["book/coursework/tiny.ipynb"].decode(), made["dqlab/coursework/visible_tests/tiny/q1.py"].decode()]
     return made, leaks.secrets([master], public)
+
+
+@pytest.mark.built
+def test_the_built_book_has_no_exam():
+    paths = [path for path in HTML.rglob("*") if path.suffix in (".html", ".md", ".txt", ".pdf")]
+    assert paths, "build the book first: make book"
+    assert [path for path in paths if EXAM.search(path.read_text(encoding="utf8", errors="ignore"))] == []
 
 
 @pytest.mark.built
