@@ -149,7 +149,7 @@ def _question(question, file):
     tests = () if file is None else tuple(_test(case) for case in file.test_cases)
     total = float(question.points if question.manual else sum(test.points for test in tests))
     prompt = "\n\n".join(cell.source for cell in question.block("text") if cell.kind == "markdown")
-    rubric = re.search(r"(?ims)^\W*rubric\b.*", prompt)
+    rubric = re.search(r"(?ims)^[^\w\n]*rubric\b.*", prompt)
     rubric = rubric.group() if rubric else ""
     optional = float(question.optional)
     return Question(question.name, total, question.manual, question.all_or_nothing, tests, prompt, rubric, optional)
