@@ -64,4 +64,4 @@ def _explain(error: Exception, names: dict[str, object]) -> str:
     unanswered = _UNANSWERED.match(str(error))
     if unanswered and unanswered[1] not in names:
         return f"{unanswered[1]} is not defined: run the cell that defines it, and correct the error if it shows one"
-    return "\n".join(getattr(error, "__notes__", [str(error)]))
+    return getattr(error, "mismatch", str(error))

@@ -43,8 +43,8 @@ def close(got, expected, name, rtol=1e-7, atol=1e-9, reveal=True):
         _compare(got, expected, name, rtol, atol)
     except AssertionError as error:
         if reveal:
-            # A note is no part of the message, which is all that the grader passes on.
-            error.add_note(describe_mismatch(got, expected, name, rtol, atol))
+            # Only grader.check reads this. The message, which reaches the feedback, must not give the value away.
+            error.mismatch = describe_mismatch(got, expected, name, rtol, atol)
         raise
 
 
