@@ -4,13 +4,17 @@ import re
 from pathlib import Path
 
 FILE = "_toc.yml"
-_ENTRY = re.compile(r"""^( *)- file: ["']?book/coursework/(.+?)(?:\.ipynb|\.md)?["']? *(?:#.*)?$""", re.MULTILINE)
+_ENTRY = re.compile(r"""^( *)- file: ["']?book/coursework/([^"'#\n]++).*""", re.MULTILINE)
 _CLOSING_PAGES = ("challenge", "capstone")
 
 
 def list_pages(root: Path) -> list[str]:
     """The names of the pages in book/coursework, in the book's order."""
-    return [entry[2] for entry in _ENTRY.finditer((root / FILE).read_text(encoding="utf8"))]
+    return [_extract_name(entry) for entry in _ENTRY.finditer((root / FILE).read_text(encoding="utf8"))]
+
+
+def _extract_name(entry: re.Match[str]) -> str:
+    return entry[2].strip().removesuffix(".ipynb").removesuffix(".md")
 
 
 def add_page(root: Path, name: str) -> bool:
@@ -22,7 +26,7 @@ def add_page(root: Path, name: str) -> bool:
     if not entries or re.search(rf"book/coursework/{re.escape(name)}(?![\w-])", text):
         return False
     indent = entries[0][1]
-    closing = [entry for entry in entries if entry[2] in _CLOSING_PAGES]
+    closing = [entry for entry in entries if _extract_name(entry) in _CLOSING_PAGES]
     line_end = closing[0].start() - 1 if closing else entries[-1].end()
     text = f"{text[:line_end]}\n{indent}- file: book/coursework/{name}{text[line_end:]}"
     (root / FILE).write_text(text, encoding="utf8", newline="\n")
