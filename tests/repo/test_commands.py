@@ -38,7 +38,7 @@ NOT_RUN = {
     "the guide says not to use it": ["otter grade"],
     "changes the system, and needs root and a network": [
         "apt-get install bubblewrap",
-        "apt-get install chromium",
+        "apt-get install chromium npm",
         "apt-get install python3 python3-venv make",
         "sudo apt-get install python3-venv",
     ],

@@ -15,13 +15,9 @@ from tests.conftest import ROOT
 
 # The numbers that every self-contained solution prints, in the order of the files.
 EXPECTED = [
-    [0.16, 0.75, 3.52],
     [5.5],
     [0.1350468966, 0.1282385965],
-    [0.48, 0.0, 2.65, -1.6, 0.53, -0.04, 2.15, -1.27],
-    [19525, 121],
-    [1.017, 0.266, 0.145],
-    [0.88, 1.2],
+    [0.5, 0.436, 0.42, 0.8, 0.294, 0.232, 1, 0.267, 0.152, 1.2, 0.285, 0.097, 1.5, 0.378, 0.047, 2.5, 1.01, 0.003],
 ]
 
 
@@ -43,5 +39,7 @@ def test_solutions_print_their_results():
                 exec(code, dict(imports))
             except NameError:  # it goes on with the chapter's own data
                 continue
+        if not printed.getvalue():  # it defines a function, which tests/book/test_lessons.py checks
+            continue
         found.append([float(number) for number in re.findall(r"-?\d+\.?\d*", printed.getvalue())])
     assert found == [pytest.approx(numbers) for numbers in EXPECTED]
