@@ -29,9 +29,9 @@ NOT_RUN = {
         "python book/workspace.py --store-values"
     ],
     "runs once per release; tests/compat/test_release_files.py checks its result": [
-        "python -m tests.support.release_files tests/compat/stored/release-0.3"
+        "python -m tests.support.release_files tests/compat/stored/release-0.4"
     ],
-    "publishes a release, and needs a remote": ["git tag v0.3.0", "git push origin v0.3.0"],
+    "publishes a release, and needs a remote": ["git tag v0.4.0", "git push origin v0.4.0"],
     "needs the new quantizer; tests/repo/test_contributing.py adds it and runs this": [
         ".venv/bin/python -m pytest tests/quantizers tests/compat/test_golden.py -k HalfSign"
     ],
