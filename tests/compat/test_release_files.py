@@ -11,14 +11,21 @@ import pytest
 import dqlab as dq
 from dqlab.comparison import Comparison
 from dqlab.coursework.challenge import keep
+from dqlab.grading import masters
+from dqlab.grading.state import terms
 from tests.support.ranks import open_launcher
-from tests.support.release_files import course, hook, read_expected
+from tests.support.release_files import course, hook, marking, read_expected
 from tests.support.release_files.results import describe, run_command
 
 STORED = Path(__file__).parent / "stored"
 RELEASES = sorted(STORED.glob("release-*"))
 PARTS = {"runs", "comparison", "timed", "distortion", "compressed", "hook", "grades", "gradebook", "leaderboard"}
-ABSENT = {"release-0.2": {"timed", "distortion", "compressed", "hook", "gradebook"}}  # its hook's state is in hook-1
+SINCE_0_4 = {"metric", "marking"}
+PARTS |= SINCE_0_4
+ABSENT = {
+    "release-0.2": SINCE_0_4 | {"timed", "distortion", "compressed", "hook", "gradebook"},  # its hook is in hook-1
+    "release-0.3": SINCE_0_4,
+}
 
 
 def for_every(*parts):
@@ -74,6 +81,12 @@ def test_a_saved_comparison_gives_its_table(folder, name):
 @for_every("timed")
 def test_a_saved_timed_comparison_gives_its_table(folder):
     assert_table(Comparison.read(folder / "results.csv").table(), folder / "table.csv")
+
+
+@for_every("metric")
+@pytest.mark.parametrize("suffix", ["csv", "npz", "json"])
+def test_a_comparison_by_a_function_is_ranked_without_it(folder, suffix):
+    assert_table(Comparison.read(folder / f"results.{suffix}").table(), folder / "table.csv")
 
 
 @for_every("comparison")
@@ -174,6 +187,28 @@ def test_a_gradebook_is_filled_in_the_column_that_was_chosen_before(folder, proj
     course.grade_folder(copy, project)
     assert (copy / "out" / "gradebook.csv").read_bytes() == (folder / "out" / "gradebook.csv").read_bytes()
     assert float(pd.read_csv(copy / "out" / "gradebook.csv")["Week 3 (7)"].iloc[-1]) == 5.5 / 7 * 14
+
+
+@pytest.mark.slow
+@for_every("marking")
+def test_marks_from_the_page_count_with_the_deduction_until_the_answer_changes(folder, project, tmp_path):
+    copy = shutil.copytree(folder, tmp_path / "course")
+    (copy / "out" / "gradebook.csv").unlink()
+    course.grade_folder(copy, project)
+    assert course.read_rows(copy / "out" / "grades.csv")["0071"]["q2"] == "2.5"
+    entered = float(pd.read_csv(copy / "out" / "gradebook.csv")["Week 3 (7)"].iloc[-1])
+    assert entered == pytest.approx(0.9 * 14)  # 5.5 points exceed the stored full marks
+    notebook = copy / "submissions" / "ada.ipynb"
+    notebook.write_bytes(notebook.read_bytes().replace(b"two equal", b"three equal"))
+    course.grade_folder(copy, project)
+    assert course.read_rows(copy / "out" / "grades.csv")["0071"]["to_be_marked"] == "q2"
+
+
+@for_every("marking")
+def test_a_stored_term_is_found(folder, tmp_path):
+    master = course.write_master(tmp_path)
+    shutil.copy(folder / "term.toml", master.parent)
+    assert terms.find(tmp_path, masters.read(master)) == marking.TERM
 
 
 @for_every("leaderboard")

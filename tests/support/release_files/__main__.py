@@ -9,17 +9,19 @@ from pathlib import Path
 
 import dqlab
 
-from . import course, hook, results
+from . import course, hook, marking, results
 
 WRITERS = {
     "runs": results.write_runs,
     "comparison": results.write_comparison,
     "timed": results.write_timed,
+    "metric": results.write_metric,
     "distortion": results.write_distortion,
     "compressed": results.write_compressed,
     "hook": hook.write_hook,
     "grades": course.write_grades,
     "gradebook": course.write_gradebook,
+    "marking": marking.write_marking,
     "leaderboard": course.write_leaderboard,
 }
 PACKAGE = Path(dqlab.__file__).parent

@@ -35,6 +35,7 @@ TIMED = """\
 budget = 40
 unit = "steps"
 accuracy = 0.1
+stay = 2
 stepsizes = [0.5, 1.0]
 trials = 2
 
@@ -64,6 +65,8 @@ def run_command(*arguments: Any) -> str:
 
 def describe(value: Any) -> Any:
     """A field as JSON can hold it, with the dtype and shape of an array."""
+    if isinstance(value, np.ndarray) and value.dtype.names:
+        return {name: describe(value[name]) for name in value.dtype.names}
     if isinstance(value, np.ndarray):
         return {"dtype": str(value.dtype), "shape": list(value.shape), "values": value.ravel().tolist()}
     return value.item() if isinstance(value, np.generic) else value
@@ -107,6 +110,23 @@ def write_timed(folder: Path) -> None:
     shutil.rmtree(folder / "trials")  # hundreds of tuning trials, in the format of the comparison's store
 
 
+def write_metric(folder: Path) -> None:
+    """A comparison by a user's function, which is not there when the results are read."""
+
+    def closeness(x: np.ndarray) -> float:
+        return float(np.exp(-np.linalg.norm(x - problem.minimiser)))
+
+    problem = dq.problems.random_spectrum(5.0, dq.stream(0, "problem"), n=4)
+    methods = {"half": ("SGD", dq.quantizers.Float16(4), {"stepsize": 1 / problem.L}), "gd": "gd"}
+    cost = {"unit": "total bits per worker", "downlink_weight": 0.5}
+    compared = dq.compare(
+        methods, problem, 2048, metric=closeness, higher_is_better=True, trials=2, progress=False, **cost
+    )
+    compared.table().to_csv(folder / "table.csv")
+    for suffix in ("csv", "npz", "json"):
+        compared.save(folder / f"results.{suffix}")
+
+
 def write_distortion(folder: Path) -> None:
     dq.distortion(["ScaledSign", "Float16"], "gaussian", dim=16, trials=4).export(folder)
     (folder / "figure.svg").unlink(missing_ok=True)
@@ -114,6 +134,8 @@ def write_distortion(folder: Path) -> None:
 
 def write_compressed(folder: Path) -> None:
     update = {"weight": dq.stream(0, "update").standard_normal((8, 16), np.float32), "count": np.arange(3)}
-    data = dq.compress(update, bits=4)
+    factor = dq.stream(0, "factor").standard_normal((24, 2), np.float32)
+    update["low rank"] = factor @ factor.T
+    data = dq.compress(update, bits=4, lossy=["weight", "low rank"])
     (folder / "update.dqz").write_bytes(data)
     write_expected(folder, {name: describe(array) for name, array in dq.decompress(data).items()})
