@@ -1,5 +1,6 @@
 """The message: the only thing that ever crosses a link."""
 
+import operator
 from typing import NamedTuple
 
 import numpy as np
@@ -106,6 +107,7 @@ def int_to_message(value, nbits):
     >>> bits.int_to_message(5, nbits=3).to_bytes()
     b'\\x05'
     """
+    value, nbits = operator.index(value), operator.index(nbits)  # NumPy's integers overflow, and lack to_bytes
     if not 0 <= value < 1 << nbits:
         raise ValueError(f"value: expected an integer in [0, 2**{nbits}), got {value}")
     size = (nbits + 63) // 64

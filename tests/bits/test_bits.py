@@ -181,6 +181,10 @@ def test_bytes_and_concatenation_are_reversible():
     assert np.array_equal(again.words, joined.words) and len(joined.to_bytes()) == math.ceil(joined.nbits / 8)
 
 
+def test_a_numpy_integer_becomes_a_message():
+    assert bits.int_to_message(np.int64(5), np.int64(70)).to_bytes() == b"\x05" + bytes(8)
+
+
 def test_damaged_messages_are_refused():
     message = bits.pack_radix([2, 0, 1, 2], 3)
     full = (1 << message.nbits) - 1
