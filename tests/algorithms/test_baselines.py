@@ -230,6 +230,21 @@ def test_power_sgd_matches_the_reference(shapes, rank, floats):
     assert finished.rounds[-1] == 2 * T
 
 
+@pytest.mark.compiled
+def test_power_sgd_rounds_all_four_messages_to_float16():
+    def round_half(values):
+        return values.astype(np.float16).astype(float)
+
+    matrices = (CURVATURES * (X0 - MEANS)).reshape(K, 2, 3)
+    P = round_half(round_half(matrices @ dq.stream(0, "samples").standard_normal(3)).mean(axis=0))
+    P /= np.linalg.norm(P)
+    Q = round_half(round_half(P @ matrices).mean(axis=0))
+    finished = run(dqa.PowerSGD(0.2, shapes=[(2, 3)], factor_bits=16))
+    assert_close(finished.iterates[1], X0 - 0.2 * np.outer(P, Q).ravel(), 1e-12)
+    bits = sum(dqq.send(dqq.Float16(factor.size), factor).nbits for factor in (P, Q))
+    assert (finished.bits_up[-1], finished.bits_down[-1]) == (bits * K * T, bits * T)
+
+
 @pytest.mark.parametrize("shape", [(2, 3), (3, 2)])
 def test_power_sgd_at_full_rank_is_sgd(shape):
     assert_close(run(dqa.PowerSGD(0.2, 2, 0.4, [shape])).iterates, run(dqa.SGD(0.2, 0.4)).iterates, 1e-5)
@@ -305,6 +320,7 @@ def test_every_field_is_checked(name):
         (dqa.LocalSGD(0.1, 2, K + 1), {}, "participants: expected at most 4"),
         (dqa.PowerSGD(0.1), {"quantizer": UP}, "quantizer: PowerSGD sends its factors"),
         (dqa.PowerSGD(0.1), {"downlink": DOWN}, "downlink: PowerSGD sends its factors"),
+        (dqa.PowerSGD(0.1, factor_bits=8), {}, "factor_bits: expected 16 or 32"),
         (dqa.PowerSGD(0.1, shapes=[(2, 2)]), {}, "shapes: expected matrices with 6 entries"),
         (dqa.PowerSGD(0.1, shapes=[(2, 3), (1,)]), {}, "shapes: "),
         (dqa.GradientTracking(0.1), {}, "mixing"),

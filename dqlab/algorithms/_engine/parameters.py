@@ -53,6 +53,12 @@ def check_flag(value: object, name: str) -> bool:
     return bool(value)
 
 
+def check_factor_bits(value: object, name: str) -> int:
+    if (bits := int(_checks.integer(value, name, 1))) not in (16, 32):
+        raise ValueError(f"{name}: expected 16 or 32, got {value}")
+    return bits
+
+
 CHECKS: dict[str, Callable[[Any, str], object]] = {
     **dict.fromkeys(["stepsize", "outer_stepsize", "eps", "bits_per_step", "increment", "mu"], _checks.positive),
     **dict.fromkeys(["momentum", "outer_momentum", "beta1", "beta2"], check_decay),
@@ -61,6 +67,7 @@ CHECKS: dict[str, Callable[[Any, str], object]] = {
     **dict.fromkeys(["weight_decay", "lookahead", "ridge"], functools.partial(_checks.positive, zero=True)),
     "participants": check_participants,
     "exact_start": check_flag,
+    "factor_bits": check_factor_bits,
     "exponent": check_exponent,
     "patience": functools.partial(_checks.integer, low=2),
 }

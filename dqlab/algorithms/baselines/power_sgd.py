@@ -11,10 +11,12 @@ from ..._jit._arrays import copy_rows
 from ..._jit._generic import jit
 from ...problems import worker_gradient, workers
 from ...quantizers import Identity
-from .._engine.method import method
+from .._engine.links import broadcast
+from .._engine.method import method, transmit_exactly
 from .._engine.parameters import check_parameters
 from .._engine.preparation import prepare
-from .floats import broadcast_floats, transmit_floats
+from .._engine.wire import Wire
+from .floats import broadcast_floats, decode_halves, encode_halves, transmit_floats
 
 
 @method
@@ -25,7 +27,7 @@ class PowerSGD(NamedTuple):
     P. Worker k then sends Q_k = M_k' P, and keeps the error M_k - P Q_k'. The mean of the Q_k is the next Q, and P Q'
     is the gradient for a step of `SGD`. The paper uses Nesterov's form of momentum; this is heavy ball.
 
-    Factors are float32 in both directions, so the method takes neither a quantizer nor a ``downlink``. A step has two
+    Factors are floats in both directions, so the method takes neither a quantizer nor a ``downlink``. A step has two
     rounds.
 
     Parameters
@@ -39,6 +41,8 @@ class PowerSGD(NamedTuple):
     shapes : sequence of (rows, columns), optional
         The matrices that x consists of, each in row-major order; the last may be incomplete. By default the layers of a
         `dqlab.problems.Perceptron` with their biases, and for other problems one nearly square matrix.
+    factor_bits : {32, 16}
+        Factors are float32, or messages of `dqlab.quantizers.Float16`. A clock treats both as summable.
 
     Examples
     --------
@@ -53,6 +57,7 @@ class PowerSGD(NamedTuple):
     rank: int = 1
     momentum: float = 0.0
     shapes: Any = None
+    factor_bits: int = 32
 
     def first(self, problem, x0):
         size = np.sum(self.shapes[:, 0] * self.shapes[:, 1])
@@ -68,11 +73,11 @@ class PowerSGD(NamedTuple):
         # All matrices share the two rounds: the server answers when it has every left factor, then every right one.
         matrices = range(self.shapes.shape[0])
         lefts = [gather_left(self, wire, t, errors, factors, i) for i in matrices]
-        lefts = [orthonormalise(broadcast_floats(wire, t, P)) for P in lefts]
+        lefts = [orthonormalise(broadcast_factor(self, wire, t, P)) for P in lefts]
         rights = [gather_right(self, wire, t, errors, lefts[i], i) for i in matrices]
         g = np.zeros(errors.shape[1])
         for i in matrices:
-            Q = broadcast_floats(wire, t, rights[i])
+            Q = broadcast_factor(self, wire, t, rights[i])
             restart_from(Q, view_factor(self, factors, i))
             copy_rows(lefts[i] @ Q.T, view_matrix(self, g, i))
         return x - self.stepsize * g[: x.size] + self.momentum * (x - before), x, factors, errors
@@ -84,6 +89,9 @@ class PowerSGD(NamedTuple):
             M = np.full((n, m), u[0])
             P = orthonormalise(M @ np.ones((m, r)))
             Q = M.T @ P
+            for _ in range(2 if self.factor_bits == 16 else 0):  # both directions
+                P = decode_halves(encode_halves(P), P.shape)
+                Q = decode_halves(encode_halves(Q), Q.shape)
             M -= P @ Q.T
             total += (P @ Q.T)[0, 0]
         return total
@@ -127,13 +135,27 @@ def view_factor(power, factors, i):
 
 
 @jit(inner=True)
+def transmit_factor(power: PowerSGD, wire: Wire, t: int, factor: np.ndarray, worker: int) -> np.ndarray:
+    if power.factor_bits == 16:
+        return decode_halves(transmit_exactly(wire, t, encode_halves(factor), worker), factor.shape)
+    return transmit_floats(wire, t, factor, worker)
+
+
+@jit(inner=True)
+def broadcast_factor(power: PowerSGD, wire: Wire, t: int, factor: np.ndarray) -> np.ndarray:
+    if power.factor_bits == 16:
+        return decode_halves(broadcast(wire, t, encode_halves(factor)), factor.shape)
+    return broadcast_floats(wire, t, factor)
+
+
+@jit(inner=True)
 def gather_left(power, wire, t, errors, factors, i):
     """The mean of the workers' M_k Q, at the server."""
     K = errors.shape[0]
     Q = view_factor(power, factors, i)
     P = np.zeros((power.shapes[i, 0], Q.shape[1]))
     for k in range(K):
-        P += transmit_floats(wire, t, view_matrix(power, errors[k], i) @ Q, k) / K
+        P += transmit_factor(power, wire, t, view_matrix(power, errors[k], i) @ Q, k) / K
     return P
 
 
@@ -144,7 +166,7 @@ def gather_right(power, wire, t, errors, P, i):
     mean = np.zeros((power.shapes[i, 1], P.shape[1]))
     for k in range(K):
         M = view_matrix(power, errors[k], i)
-        own = transmit_floats(wire, t, M.T @ P, k)
+        own = transmit_factor(power, wire, t, M.T @ P, k)
         mean += own / K
         M -= P @ own.T
     return mean
@@ -186,7 +208,7 @@ def restart_from(mean, Q):
 def choose_shapes(power: PowerSGD, problem: Any, quantizers: Any, downlink: Any) -> Any:
     if not all(isinstance(q, Identity) for q in quantizers) or downlink is not None:
         name = "quantizer" if downlink is None else "downlink"
-        raise TypeError(f"{name}: PowerSGD sends its factors as float32 and takes none; its rank sets the bits")
+        raise TypeError(f"{name}: PowerSGD sends its factors as floats and takes none; set rank and factor_bits")
     shapes = guess_shapes(problem) if power.shapes is None else power.shapes
     return check_parameters(power)._replace(shapes=check_shapes(shapes, problem.dim))
 
