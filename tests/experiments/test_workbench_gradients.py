@@ -3,12 +3,14 @@
 import functools
 import itertools
 import math
+from collections import Counter
 
 import numpy as np
 import pytest
 
 import dqlab as dq
 from dqlab.experiments.workbench import gradients
+from dqlab.quantizers.entropy_coded.codec import read_header
 
 
 def draw_rows(scales, length):
@@ -81,3 +83,16 @@ def test_entropy_coded_eden_reaches_the_error_of_its_cells_in_its_bits(bits, lim
     cost = gradients.measure_coded(u, u.size, bits + 0.004)
     assert cost.bits == pytest.approx(bits, abs=0.015)
     assert cost.error == pytest.approx(limit, rel=0.05)
+
+
+@pytest.mark.parametrize("name", ["perceptron", "convnet"])
+def test_few_keys_lead_to_another_step_size(name):
+    """The first attempt's step does not depend on the key, so only a retry can change it."""
+    u = np.concatenate([tensor.ravel() for tensor in dq.comparison.make_gradient(name).values()])
+    quantizer = dq.quantizers.EntropyCoded(2, u.size)
+    steps = Counter()
+    for key in range(1000):
+        data = dq.quantizers.encode(quantizer, u, shared=key).astype(np.uint8)
+        coder, _ = read_header(data, u.size, 1.0, True, key)
+        steps[coder.factors] += 1
+    assert max(steps.values()) >= 995
