@@ -1,8 +1,7 @@
-"""Local steps as a rival in `training_race.py`: two workers average their updates in float16 once per period.
+"""Local steps as a rival in `training_race.py`: two workers average their rounded updates once per period.
 
 `python benchmarks/race_local_steps.py [folder]` writes `local-steps.csv`. The workers are simulated in one process, with
-the race's batches and targets. Seconds at 100 Mbit/s come from the stored times of the float16 hook: a step that averages
-costs its step on that link, and any other its step without a limit.
+the race's batches and targets. Seconds at 100 Mbit/s come from the race's stored step times; see `price_step`.
 """
 
 import copy
@@ -10,37 +9,60 @@ import math
 import sys
 from collections.abc import Iterator
 from pathlib import Path
+from typing import NamedTuple
 
 import pandas as pd
 import torch
-from race_models import TASKS, Task, compute_loss
+from race_models import TASKS, compute_loss
 from race_results import PAGE, UNLIMITED, read_runs
 from torch import nn
 
 import dqlab as dq
 
 WORKERS, MOST_STEPS, EVERY = 2, 400, 20
-SETTINGS = {"convnet": (8, 0.0125), "transformer": (16, 0.0015)}  # period, tuned on seed 0, and learning rate
+
+
+class Setting(NamedTuple):
+    model: str
+    bits: int  # float16, or int8 with one scale per tensor
+    period: int  # tuned on seed 0
+    rate: float
+
+
+SETTINGS = [
+    Setting("convnet", 16, 8, 0.0125),
+    Setting("convnet", 8, 4, 0.0125),
+    Setting("transformer", 16, 16, 0.0015),
+    Setting("transformer", 8, 32, 0.0015),
+]
 
 
 def list_weights(net: nn.Module) -> list[torch.Tensor]:
     return [value for value in net.state_dict().values() if value.is_floating_point()]
 
 
-def average_updates(shared: nn.Module, nets: list[nn.Module]) -> None:
+def round_update(update: torch.Tensor, bits: int) -> torch.Tensor:
+    if bits == 16:
+        return update.half()
+    scale = update.abs().max().clamp_min(1e-30) / 127
+    return (update / scale).round().to(torch.int8) * scale
+
+
+def average_updates(shared: nn.Module, nets: list[nn.Module], bits: int) -> None:
     for weight, *copies in zip(*map(list_weights, [shared, *nets]), strict=True):
-        weight.add_(sum((own - weight).half() / len(nets) for own in copies))
+        weight.add_(sum(round_update(own - weight, bits) / len(nets) for own in copies))
         for own in copies:
             own.copy_(weight)
 
 
-def train(task: Task, period: int, rate: float, seed: int) -> Iterator[float]:
+def train(setting: Setting, seed: int) -> Iterator[float]:
     """Yield the held-out loss of the first worker's running average every `EVERY` steps. Optimisers stay local."""
+    task = TASKS[setting.model]
     torch.manual_seed(seed)
     shared = task.build()
     average = copy.deepcopy(shared).eval()
     nets = [copy.deepcopy(shared) for _ in range(WORKERS)]
-    optimisers = [task.optimiser(net.parameters(), rate) for net in nets]
+    optimisers = [task.optimiser(net.parameters(), setting.rate) for net in nets]
     streams = [dq.stream(seed, "batches", rank) for rank in range(WORKERS)]
     pairs = list(zip(list_weights(average), list_weights(nets[0]), strict=True))
     inputs, targets = task.load()
@@ -50,8 +72,8 @@ def train(task: Task, period: int, rate: float, seed: int) -> Iterator[float]:
             optimiser.zero_grad()
             compute_loss(net, inputs[rows], targets[rows]).backward()
             optimiser.step()
-        if step % period == 0:
-            average_updates(shared, nets)
+        if step % setting.period == 0:
+            average_updates(shared, nets, setting.bits)
         for mean, now in pairs:
             mean.lerp_(now, 0.1)
         if step % EVERY == 0:
@@ -70,17 +92,30 @@ def count_steps(losses: Iterator[float], target: float) -> float:
     return math.inf
 
 
+def price_step(setting: Setting, runs: pd.DataFrame) -> float:
+    """The mean seconds of a step, from one seed's rows of the race, by method.
+
+    A local step costs as much as an uncompressed one without a limit on the link. A step that averages costs as much as
+    one of the float16 hook, with the time on the link in proportion to the bits.
+    """
+    unlimited = runs[f"step_{UNLIMITED}"]
+    on_link = runs["step_100"]["fp16"] - unlimited["fp16"]
+    averaging = unlimited["fp16"] + on_link * setting.bits / 16
+    return float(((setting.period - 1) * unlimited["none"] + averaging) / setting.period)
+
+
 def main(folder: Path) -> None:
     torch.set_num_threads(1)
-    runs = read_runs()
+    race = read_runs().set_index("method")
     rows = []
-    for run in runs[(runs.workers == WORKERS) & (runs.method == "fp16")].to_dict("records"):
-        period, rate = SETTINGS[run["model"]]
-        steps = count_steps(train(TASKS[run["model"]], period, rate, run["seed"]), run["target"])
-        step_time = ((period - 1) * run[f"step_{UNLIMITED}"] + run["step_100"]) / period
-        row = {"model": run["model"], "seed": run["seed"], "period": period, "rate": rate}
-        rows.append(row | {"steps": steps, "seconds_100": steps * step_time})
-        print(rows[-1], flush=True)
+    for setting in SETTINGS:
+        case = race[(race.workers == WORKERS) & (race.model == setting.model)]
+        for seed in case.seed.unique().tolist():
+            runs = case[case.seed == seed]
+            steps = count_steps(train(setting, seed), runs.target["fp16"])
+            seconds = steps * price_step(setting, runs)
+            rows.append(setting._asdict() | {"seed": seed, "steps": steps, "seconds_100": seconds})
+            print(rows[-1], flush=True)
     pd.DataFrame(rows).to_csv(folder / "local-steps.csv", index=False, float_format="%.5g")
 
 

@@ -84,10 +84,16 @@ def test_the_rule_predicts_the_measured_speed_ups_as_well_as_the_page_says():
     assert f"off by {np.median(errors):.0f} % in the median, and by up to {errors.max():.0f} %" in TEXT
 
 
-@pytest.mark.parametrize("model", ["convnet", "transformer"])
-def test_local_steps_tie_with_the_hook(model):
+@pytest.mark.parametrize(("model", "best_hook"), [("convnet", "bits=2"), ("transformer", "bits=0.5")])
+@pytest.mark.parametrize(("bits", "updates"), [(16, "float16"), (8, "int8")])
+def test_local_steps_beat_only_the_default_hook_on_the_transformer(model, best_hook, bits, updates):
     rows = pd.read_csv(results.PAGE / "local-steps.csv")
-    seconds = rows.seconds_100[rows.model == model]
-    assert overlap(seconds, compute_seconds(model, 2, "hook()", 100))
-    assert page.format_range(seconds) in TEXT
-    assert f"| {page.format_range(seconds)} |" in (ROOT / "README.md").read_text(encoding="utf8")
+    rows = rows[(rows.model == model) & (rows.bits == bits)]
+    seconds = rows.seconds_100
+    default = compute_seconds(model, 2, "hook()", 100)
+    assert seconds.min() < default.max()
+    assert overlap(seconds, default) == (model == "convnet")
+    assert overlap(seconds, compute_seconds(model, 2, best_hook, 100))
+    cell = f"| {page.format_range(seconds)} |"
+    assert f"| {model} | {updates} | {rows.period.iloc[0]} {cell}" in TEXT
+    assert (cell in (ROOT / "README.md").read_text(encoding="utf8")) == (bits == 8)
