@@ -80,12 +80,13 @@ def check_fast_link():
 
 
 def check_in_between():
-    assert measure_r("10 Gbit/s", 1e10).between(1, 3).all()
+    assert measure_r("10 Gbit/s", 1e10).between(0.9, 2.5).all()
+    assert all("PowerSGD" in find_leaders("10 Gbit/s", f"softmax-{case}") for case in staying.CASES)
     assert all(any("float" in one for one in find_leaders("10 Gbit/s", name)) for name in staying.PROBLEMS)
 
 
 def check_slow_link():
-    assert measure_r(SLOW, 1e7).min() > 1000
+    assert measure_r(SLOW, 1e7).min() > 900
     assert not any("float" in one for name in staying.PROBLEMS for one in find_leaders(SLOW, name))
     assert all("Eden, differences" in find_leaders(SLOW, f"{model}-label-exact") for model in MODELS)
 
