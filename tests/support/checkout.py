@@ -15,7 +15,7 @@ from tests.conftest import ROOT
 
 # The tests' own environment stands in for .venv, and the pages come from the `make book` that ran before the tests.
 MAKE = """#!/bin/sh
-[ "$1" = book ] || set -- --assume-old=book "$@"
+[ "$1" = book ] || [ "$1" = --dry-run ] || set -- --assume-old=book "$@"
 for name in book grade lab test; do set -- --assume-old=".venv/$name.stamp" "$@"; done
 exec "{make}" --no-print-directory "$@"
 """
