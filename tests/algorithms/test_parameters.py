@@ -23,6 +23,7 @@ RANGES = {
     **dict.fromkeys(["local_steps", "participants", "rank", "levels", "sent"], (1, [0, 1.5])),
     **dict.fromkeys(["weight_decay", "lookahead", "ridge"], (0.0, [])),
     "exact_start": (False, [1, None]),
+    "factor_bits": (16, [8, 24, 64, 16.5]),
     "exponent": (2.0, [1.0, 2.01]),
     "patience": (2, [1, 2.5]),
 }
