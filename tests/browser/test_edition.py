@@ -125,6 +125,7 @@ def test_a_chapter_reads_like_the_page_before_anything_is_run(lab):
         assert part in words
     assert re.findall(r"\{[\w:]+\}`|:::|quantizers_\w+|lin-quantizers-\S+", words) == []
     assert page.problems == []
+    page.context.close()  # or its autosave puts a "File Changed" dialog over the next page with this notebook
 
 
 @pytest.mark.parametrize(
