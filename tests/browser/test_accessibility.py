@@ -44,7 +44,8 @@ THIN_OUT = """() => {
         swap(words, plain);
     }
     const kinds = new Set();
-    for (const word of document.querySelectorAll(':is(pre, code) span:not(:has(*))')) {
+    // Code in tables keeps its spans: without them a table that fits can become wider, and scroll.
+    for (const word of document.querySelectorAll(':is(pre, code) span:not(:has(*), table *)')) {
         let kind = '';
         for (let box = word; !box.matches('section, body'); box = box.parentElement) kind += box.tagName + box.className + ' ';
         if (kinds.has(kind)) swap(word, new Text(word.textContent));
