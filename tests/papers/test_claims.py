@@ -136,6 +136,8 @@ def pages(tmp_path_factory):
         "myst_enable_extensions": ["colon_fence", "dollarmath"],
         "suppress_warnings": ["myst.xref_missing"],  # chapters that are not here
         "html_theme": "basic",
+        # Sphinx changes its default in place: after any build with myst-nb in this process, .md would need that parser.
+        "source_suffix": {".md": "markdown"},
     }
     app = Sphinx(source, None, source / "html", source / "read", "html", settings, status=None, warning=None)
     app.build()
