@@ -135,7 +135,7 @@ class Visitor:
     def visit(self, path, width, mode, wait_for_maths=True):
         context = self.browser.new_context(viewport={"width": width, "height": 900}, color_scheme=mode)
         context.set_default_timeout(120_000)  # a machine may be busy with other tests
-        context.add_init_script("localStorage.setItem('mode', 'auto')")
+        # No init script may use localStorage: that early, Chromium sometimes gives a file: page an empty storage.
         page = context.new_page()
         page.path, page.look, page.problems, page.loaded = path, None, [], {}
         page.on("console", lambda m: m.type == "error" and page.problems.append(f"console: {m.text} {m.location}"))
