@@ -33,10 +33,10 @@ NOT_RUN = {
         "python book/workspace.py --store-values"
     ],
     "runs once per release; tests/compat/test_release_files.py checks its result": [
-        "python -m tests.support.release_files tests/compat/stored/release-0.4"
+        "python -m tests.support.release_files tests/compat/stored/release-0.5"
     ],
     "runs once per release, and a person has to look at its pictures": ["python book/samples.py"],
-    "publishes a release, and needs a remote": ["git tag v0.4.0", "git push origin v0.4.0"],
+    "publishes a release, and needs a remote": ["git tag v0.5.0", "git push origin v0.5.0"],
     "needs the new quantizer; tests/repo/test_contributing.py adds it and runs this": [
         ".venv/bin/python -m pytest tests/quantizers tests/compat/test_golden.py -k HalfSign"
     ],
