@@ -266,4 +266,4 @@ def call_after_steps(optimiser: optim.Optimizer, scaler: amp.GradScaler | None, 
         end()
         return result
 
-    scaler.step = step  # type: ignore[method-assign]
+    scaler.step = step  # type: ignore[method-assign, unused-ignore]
