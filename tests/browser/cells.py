@@ -2,7 +2,6 @@
 
 import os
 
-import pyodide_files
 import pytest
 
 from tests.support.book import ROOT
@@ -60,6 +59,8 @@ class Cell:
 
 
 def require_pyodide():
+    import pyodide_files  # on the path only under pytest, and the release script imports this file
+
     if not (book.HTML / pyodide_files.FOLDER).is_dir():
         report = pytest.fail if os.environ.get("CI") else pytest.skip
         report("The book was built without Pyodide: install npm, connect to the network, and run make book")
@@ -72,3 +73,20 @@ def unveil(page):
 def reload(page):
     page.reload()
     unveil(page)
+
+
+def save_work(page):
+    with page.expect_download() as download:
+        page.get_by_role("button", name="Save my work").click()
+    return download.value.path().read_bytes()
+
+
+def load_work(page, content):
+    """Choose a file, and return what the page says about it."""
+    status = page.locator(".dq-work-status")
+    status.evaluate("status => status.replaceChildren()")
+    with page.expect_file_chooser() as chooser:
+        page.get_by_role("button", name="Load", exact=True).click()
+    chooser.value.set_files({"name": "work.json", "mimeType": "application/json", "buffer": content})
+    page.locator(".dq-work-status:not(:empty)").wait_for()
+    return status.text_content()

@@ -6,30 +6,15 @@ from pathlib import Path
 import pytest
 
 from tests.support.lessons import list_exercises
+from tests.support.release_files import read_expected
 
 from . import book
-from .cells import CHAPTER, HOSTILE, NOTEBOOK, Cell, reload, unveil
+from .cells import CHAPTER, HOSTILE, NOTEBOOK, Cell, load_work, reload, save_work, unveil
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("with_pyodide")]
 
-SAMPLE = Path(__file__).parents[1] / "compat" / "stored" / "readers-work-1.json"
-
-
-def save_work(page):
-    with page.expect_download() as download:
-        page.get_by_role("button", name="Save my work").click()
-    return download.value.path().read_bytes()
-
-
-def load_work(page, content):
-    """Choose a file, and return what the page says about it."""
-    status = page.locator(".dq-work-status")
-    status.evaluate("status => status.replaceChildren()")
-    with page.expect_file_chooser() as chooser:
-        page.get_by_role("button", name="Load", exact=True).click()
-    chooser.value.set_files({"name": "work.json", "mimeType": "application/json", "buffer": content})
-    page.locator(".dq-work-status:not(:empty)").wait_for()
-    return status.text_content()
+STORED = Path(__file__).parents[1] / "compat" / "stored"
+SAMPLE = STORED / "readers-work-1.json"
 
 
 def hash_as_released(text):
@@ -156,4 +141,19 @@ def test_a_file_of_format_1_loads_and_a_bad_file_changes_nothing(fresh_page):
     assert "Edited cells: 2. Solved exercises: 1." in load_work(fresh_page, b"\xef\xbb\xbf" + sample)
     shown = "".join(fresh_page.locator(".dq-runnable pre").all_text_contents())
     assert all(version["source"] in shown for version in [*content["edits"].values(), *content["offers"]])
+    assert Cell(fresh_page, 0, "exercise").element.get_by_text("Solved").is_visible()
+
+
+@pytest.mark.parametrize("folder", sorted(STORED.glob("release-*/reader")), ids=lambda path: path.parent.name)
+@pytest.mark.parametrize("name", ["work.json", "storage.json"])
+def test_work_from_the_pages_of_a_release_is_shown(fresh_page, folder, name):
+    content = (folder / name).read_bytes()
+    if name == "work.json":
+        load_work(fresh_page, content)
+    else:
+        fresh_page.evaluate("items => { Object.assign(localStorage, items) }", json.loads(content))
+        reload(fresh_page)
+    shown = "".join(fresh_page.locator(".dq-runnable pre").all_text_contents())
+    for source in read_expected(folder):
+        assert source in shown
     assert Cell(fresh_page, 0, "exercise").element.get_by_text("Solved").is_visible()

@@ -14,17 +14,19 @@ from dqlab.coursework.challenge import keep
 from dqlab.grading import masters
 from dqlab.grading.state import terms
 from tests.support.ranks import open_launcher
-from tests.support.release_files import course, hook, marking, read_expected
+from tests.support.release_files import course, hook, marking, read_expected, rounds
 from tests.support.release_files.results import describe, run_command
 
 STORED = Path(__file__).parent / "stored"
 RELEASES = sorted(STORED.glob("release-*"))
 PARTS = {"runs", "comparison", "timed", "distortion", "compressed", "hook", "grades", "gradebook", "leaderboard"}
-SINCE_0_4 = {"metric", "marking"}
+SINCE_0_5 = {"metrics", "update", "rounds", "reader"}  # tests/browser/test_work.py opens the last
+SINCE_0_4 = SINCE_0_5 | {"metric", "marking"}
 PARTS |= SINCE_0_4
 ABSENT = {
     "release-0.2": SINCE_0_4 | {"timed", "distortion", "compressed", "hook", "gradebook"},  # its hook is in hook-1
     "release-0.3": SINCE_0_4,
+    "release-0.4": SINCE_0_5,
 }
 
 
@@ -91,7 +93,7 @@ def test_a_saved_timed_comparison_gives_its_table(folder):
     assert_table(Comparison.read(folder / "results.csv").table(), folder / "table.csv")
 
 
-@for_every("metric")
+@for_every("metric", "metrics")
 @pytest.mark.parametrize("suffix", ["csv", "npz", "json"])
 def test_a_comparison_by_a_function_is_ranked_without_it(folder, suffix):
     assert_table(Comparison.read(folder / f"results.{suffix}").table(), folder / "table.csv")
@@ -151,6 +153,13 @@ def test_compressed_arrays_decode_to_the_same_values(folder):
     assert {name: describe(array) for name, array in arrays.items()} == read_expected(folder)
 
 
+@for_every("update")
+def test_an_update_gives_the_same_model(folder):
+    with np.load(folder / "before.npz") as before:
+        arrays = dq.apply_update(dict(before), (folder / "update.dqz").read_bytes())
+    assert {name: describe(array) for name, array in arrays.items()} == read_expected(folder)
+
+
 @pytest.fixture(scope="module")
 def run_ranks():
     pytest.importorskip("torch", reason="PyTorch is not installed: the extra torch has it")
@@ -165,6 +174,11 @@ def test_the_hook_resumes(folder, exchange, distributed, run_ranks, tmp_path):
     for found, expected in zip(resumed, read_expected(folder)[exchange], strict=True):
         assert (found["steps"], found["bits"]) == (expected["steps"], expected["bits"])
         np.testing.assert_allclose(found["weights"], expected["weights"], atol=1e-5)
+
+
+@for_every("rounds")
+def test_rounds_resume(folder, run_ranks):
+    np.testing.assert_allclose(run_ranks(rounds.resume_checkpoint, folder), read_expected(folder), atol=1e-5)
 
 
 @pytest.fixture(scope="module")

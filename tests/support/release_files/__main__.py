@@ -9,16 +9,20 @@ from pathlib import Path
 
 import dqlab
 
-from . import course, hook, marking, results
+from . import course, hook, marking, reader, results, rounds
 
 WRITERS = {
     "runs": results.write_runs,
     "comparison": results.write_comparison,
     "timed": results.write_timed,
     "metric": results.write_metric,
+    "metrics": results.write_metrics,
     "distortion": results.write_distortion,
     "compressed": results.write_compressed,
+    "update": results.write_update,
     "hook": hook.write_hook,
+    "rounds": rounds.write_rounds,
+    "reader": reader.write_reader,
     "grades": course.write_grades,
     "gradebook": course.write_gradebook,
     "marking": marking.write_marking,

@@ -78,8 +78,9 @@ def write_runs(folder: Path) -> None:
     oracle = problems.AbsoluteRegression.planted(dq.stream(0, "oracle"), dim=4, p=2)
     X = dq.stream(0, "rows").standard_normal((12, 3))
     logistic = problems.DecentralisedLogistic.from_data(X, 2.0 * (X[:, 0] > 0) - 1, nodes=2, strength=0)
+    scalar = dq.quantizers.UniformScalar(16, dim=4)
     runs = [
-        algorithms.dq_gd(quadratic, dq.quantizers.UniformScalar(16, dim=4), steps=5, record="iterates"),
+        dq.run("dq_gd", quadratic, scalar, steps=5, record="iterates", metrics={"norm, é": np.linalg.norm}),
         algorithms.psgd(oracle, steps=5, record=[2]),
         algorithms.gossip(X[:4], dq.networks.laplacian_weights(dq.networks.ring(4)), steps=5, record=[2]),
         algorithms.cmd_adagrad(logistic, steps=5, batch=2, stepsize=0.1, penalty=0.05, select=None, record=[2]),
@@ -87,7 +88,7 @@ def write_runs(folder: Path) -> None:
     expected = {}
     for run in runs:
         run.save(folder / type(run).__name__)
-        names = [field.name for field in dataclasses.fields(run)] + ["bits_total"]
+        names = [field.name for field in dataclasses.fields(run)] + ["bits_total", "samples", "epochs"]
         expected[type(run).__name__] = {name: describe(getattr(run, name)) for name in names}
     write_expected(folder, expected)
 
@@ -122,6 +123,19 @@ def write_metric(folder: Path) -> None:
     compared = dq.compare(
         methods, problem, 2048, metric=closeness, higher_is_better=True, trials=2, progress=False, **cost
     )
+    save_comparison(compared, folder)
+
+
+def write_metrics(folder: Path) -> None:
+    """A comparison by several metrics, with a budget in epochs."""
+    X = dq.stream(0, "rows").standard_normal((12, 3))
+    problem = dq.problems.DecentralisedLogistic.from_data(X, 2.0 * (X[:, 0] > 0) - 1, nodes=2, strength=0)
+    methods = {f"batch {batch}": ("SGD", None, {"stepsize": 0.5, "batch": batch}) for batch in (1, 3)}
+    metrics = {"loss": "loss", "norm, é": np.linalg.norm}
+    save_comparison(dq.compare(methods, problem, 3, unit="epochs", metric=metrics, trials=2, progress=False), folder)
+
+
+def save_comparison(compared: dq.comparison.Comparison, folder: Path) -> None:
     compared.table().to_csv(folder / "table.csv")
     for suffix in ("csv", "npz", "json"):
         compared.save(folder / f"results.{suffix}")
@@ -139,3 +153,14 @@ def write_compressed(folder: Path) -> None:
     data = dq.compress(update, bits=4, lossy=["weight", "low rank"])
     (folder / "update.dqz").write_bytes(data)
     write_expected(folder, {name: describe(array) for name, array in dq.decompress(data).items()})
+
+
+def write_update(folder: Path) -> None:
+    """A model, and an update of format 4 with a difference, replaced arrays and an unchanged one."""
+    weight, change = dq.stream(0, "model").standard_normal((2, 16, 16), np.float32)
+    before = {"weight": weight, "bias": weight[0], "frozen": weight[1], "variance": np.ones(3), "steps": np.array(0)}
+    after = {"weight": weight + change, "bias": change[0] / 100, "variance": np.arange(3) / 7, "steps": np.array(5)}
+    data = dq.compress_update(before, before | after, bits=4, normalise=True, lossy=["weight", "bias"])
+    np.savez(folder / "before.npz", **before)
+    (folder / "update.dqz").write_bytes(data)
+    write_expected(folder, {name: describe(array) for name, array in dq.apply_update(before, data).items()})
