@@ -152,6 +152,7 @@ def test_dask_waits_for_a_slow_restart_and_resends_data_and_queued_cells_after_a
         assert result.frame.value.tolist() == [0, 2, 3, 4] and "WorkerDied" in result.failures[0].traceback
         assert sys.modules["dask"].config.get(key) == "1ms"
 
+        client.wait_for_workers(1, TIMEOUT)  # the last crash may have ended the sweep
         client.run(lambda: setattr(sys.modules["numpy"], "__version__", "1.0"))
         with pytest.raises(OtherSources, match="a worker runs numpy 1.0 instead of"):
             start(sweep, trial, {"k": [0]}, backend="dask").result(TIMEOUT)
