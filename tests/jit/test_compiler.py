@@ -14,7 +14,7 @@ import dqlab as dq
 from tests.conftest import ROOT
 
 ASSIGNMENTS = """
-import numba, numpy as np, dqlab as dq
+import sys, numba, numpy as np, dqlab as dq
 from numba.core import event
 
 def add_to_row(rows, x):
@@ -33,6 +33,10 @@ def report(function):
 helper = numba.njit(add_to_row)
 report(dq.jit(lambda rows, x: helper(rows, x), cache=False))
 report(helper)
+trace = lambda *event: trace  # as in a debugger
+sys.settrace(trace)
+report(helper)
+sys.settrace(None)
 report(dq.jit(add_to_row, cache=False))
 report(numba.njit(add_to_row))
 """
@@ -43,7 +47,7 @@ def test_a_wrong_shape_raises_numbas_error_without_compiling_its_text():
     done = subprocess.run([sys.executable, "-c", ASSIGNMENTS], env=environment, capture_output=True, text=True)
     lines = done.stdout.splitlines()
     errors = lines[0::2]
-    assert lines[1::2] == ["False", "False", "False", "True"], done.stderr
+    assert lines[1::2] == ["False"] * 4 + ["True"], done.stderr
     assert errors[-1].startswith("ValueError('cannot assign slice")
     if numba.version_info.short >= (0, 68):  # the text of older releases was not compared
         assert set(errors) == {errors[-1]}
