@@ -26,15 +26,20 @@ def build_training(exchange: str) -> tuple[Any, Any]:
     return model, hook
 
 
-def train(model: Any, hook: Any, rank: int, steps: range) -> dict[str, Any]:
+def take_steps(model, optimiser, rank, steps):
     import torch
 
-    optimiser = torch.optim.SGD(model.parameters(), 0.5)
     for step in steps:
         x = torch.from_numpy(dq.stream(step, rank).standard_normal((8, 8), np.float32))
         optimiser.zero_grad()
         (model(x) - x).square().mean().backward()
         optimiser.step()
+
+
+def train(model: Any, hook: Any, rank: int, steps: range) -> dict[str, Any]:
+    import torch
+
+    take_steps(model, torch.optim.SGD(model.parameters(), 0.5), rank, steps)
     weights = torch.cat([p.detach().flatten() for p in model.parameters()]).tolist()
     return {"weights": weights, "steps": hook.steps, "bits": hook.bits}
 

@@ -2,12 +2,11 @@
 
 from pathlib import Path
 
-import numpy as np
-
 import dqlab as dq
 
 from ..ranks import open_launcher
 from . import write_expected
+from .hook import take_steps
 
 OPTIONS = {"every": 3, "outer_stepsize": 0.7, "outer_momentum": 0.5, "error_feedback": True, "keep": 0.5}
 BEFORE = range(4)
@@ -25,13 +24,7 @@ def build_training():
 
 
 def train(model, optimiser, rank, steps):
-    import torch
-
-    for step in steps:
-        x = torch.from_numpy(dq.stream(step, rank).standard_normal((8, 8), np.float32))
-        optimiser.zero_grad()
-        (model(x) - x).square().mean().backward()
-        optimiser.step()
+    take_steps(model, optimiser, rank, steps)
     return model.weight.tolist()
 
 
