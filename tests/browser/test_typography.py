@@ -126,6 +126,7 @@ def test_wrapped_buttons_stay_clear_of_their_label(view):
 @phones
 def test_results_wait_for_the_readers_answer(view):
     """Every code cell after a question is hidden until an answer is chosen, by keyboard as well."""
+    view.locator(".dq-notes").evaluate_all("all => all.forEach(notes => notes.open = true)")  # some have questions
     for question in view.locator(".cell:has(.dq-predict)").all():
         shown = question.evaluate(RESULTS_SHOWN)
         assert shown and not any(shown)
