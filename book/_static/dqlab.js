@@ -125,7 +125,10 @@
     for (const button of document.querySelectorAll(".search-button-field")) button.removeAttribute("aria-label");
     for (const icon of document.querySelectorAll(".theme-switch-button .theme-switch")) {
       icon.removeAttribute("title");
+      // Font Awesome may already have made it an image that is named by this title.
       icon.querySelector("title")?.remove();
+      icon.removeAttribute("aria-labelledby");
+      icon.setAttribute("aria-hidden", "true");
     }
     for (const toggle of document.querySelectorAll(".bd-sidebar-primary li.has-children > details > summary")) {
       toggle.setAttribute("aria-label", `Pages under ${toggle.closest("li").querySelector("a").textContent}`);

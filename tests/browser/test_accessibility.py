@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from .book import PAGES
+from .book import HTML, PAGES
 
 pytestmark = pytest.mark.browser
 
@@ -185,6 +185,16 @@ def test_every_picture_has_words(thin):
                 && !s.closest('[role=img][aria-label]'))).map(e => e.outerHTML.slice(0, 120))"""
     )
     assert bare == []
+
+
+def test_icons_that_are_drawn_before_our_script_runs_are_accessible(visitor):
+    with visitor.page("search.html") as page:
+        page.route("**/dqlab.js*", lambda route: route.fulfill(body="", content_type="text/javascript"))
+        page.reload()
+        page.locator("svg.theme-switch:visible").first.wait_for()
+        page.add_script_tag(path=HTML / "_static" / "dqlab.js")
+        page.evaluate(AXE + "; undefined")
+        assert judge(page, STRUCTURE.replace("document", "'.theme-switch-button'")) == []
 
 
 def test_the_reader_chooses_dark(visitor):
