@@ -123,7 +123,9 @@ class Search:
         self._relative: set[str] = set()  # strings such as ".core" or "." in the code that does so
         # Asked thousands of times. The answers last for one search only, since files may change before the next.
         self._find = functools.cache(find)
-        self._home = functools.cache(_home)
+        self._home = functools.cache(self._find_home)
+        self._outline_of = functools.cache(outline_of)
+        self._read_library = functools.cache(_read_library)
 
     def note_strings(self, strings: Iterable[str]) -> None:
         """Record strings that the code can see; they count as module names if it imports dynamically."""
@@ -167,7 +169,7 @@ class Search:
             return
         if "." in module:
             self.use(module.rpartition(".")[0], None)
-        found = outline_of(file, module)
+        found = self._outline_of(file, module)
         if shown:
             self._shown.add(module)
         if not _passes_on(module, found) or names == ():
@@ -178,7 +180,7 @@ class Search:
     def _follow(self, module: str, found: Outline, names: Names, shown: bool) -> None:
         """Follow the first of `names` to its origin: another module, a submodule, or this one."""
         first, rest = names[0], names[1:]
-        origins = _origins(module, found, first)
+        origins = self._find_origins(module, found, first)
         for origin, attribute in origins:
             self._passed_on.setdefault(module, set()).add(f"{first}: {origin} {attribute}")
             self.use(origin, _join(attribute, rest), shown)
@@ -188,6 +190,24 @@ class Search:
                 self._listed.add(module)
             if first in found.registries:
                 self._use_importers(module)
+
+    def _find_origins(self, module: str, found: Outline, name: str) -> set[tuple[str, str | None]]:
+        """Where a name in a module was imported from; empty if it was defined there."""
+        # In a package, ``from . import name`` means its submodule.
+        origins = found.imports.get(name, set()) - {(module, name)}
+        return origins or ({(f"{module}.{name}", None)} if self._find(f"{module}.{name}") else set())
+
+    def _find_home(self, module: str, attribute: str | None) -> str:
+        """The module in which something was defined, however many others re-export it."""
+        module, seen = resolve_module(module), set()
+        while attribute and (module, attribute) not in seen and (file := self._find(module)):
+            seen.add((module, attribute))
+            origins = self._find_origins(module, self._outline_of(file, module), attribute)
+            if not origins:
+                break
+            module, attribute = min(origins, key=str)
+            module = resolve_module(module)
+        return module
 
     def _count(self, module: str, found: Outline) -> None:
         if module not in self._read:
@@ -202,9 +222,13 @@ class Search:
             if found.published:
                 self._use_importers(module)
 
+    def _list_library(self, wanted: Callable[[str], object]) -> list[tuple[str, Outline]]:
+        """The modules of dqlab whose text is `wanted`."""
+        return [(name, self._outline_of(file, name)) for name, file, text in self._read_library() if wanted(text)]
+
     def _use_importers(self, module: str) -> None:
         """Reach every module of dqlab that imports from this one."""
-        for other, found in _library(lambda text: module.rpartition(".")[2] in text):
+        for other, found in self._list_library(lambda text: module.rpartition(".")[2] in text):
             if any(self._home(*target) == module for targets in found.imports.values() for target in targets):
                 self.use(other)
 
@@ -226,7 +250,7 @@ class Search:
 
     def _use_what_attaches(self) -> None:
         """Reach the modules of dqlab that register something for what is reached, until there are no more."""
-        attaching = [(module, found) for module, found in _library(_MAY_ATTACH.search) if found.attached]
+        attaching = [(module, found) for module, found in self._list_library(_MAY_ATTACH.search) if found.attached]
         known = -1
         while known < len(self._counts):
             known = len(self._counts)
@@ -296,25 +320,6 @@ def _join(attribute: str | None, names: Iterable[str]) -> Names:
     return (*([attribute] if attribute else []), *names)
 
 
-def _origins(module: str, found: Outline, name: str) -> set[tuple[str, str | None]]:
-    """Where a name in a module was imported from; empty if it was defined there."""
-    origins = found.imports.get(name, set()) - {(module, name)}  # ``from . import name`` in a package: its submodule
-    return origins or ({(f"{module}.{name}", None)} if find(f"{module}.{name}") else set())
-
-
-def _home(module: str, attribute: str | None) -> str:
-    """The module in which something was defined, however many others re-export it."""
-    module, seen = resolve_module(module), set()
-    while attribute and (module, attribute) not in seen and (file := find(module)):
-        seen.add((module, attribute))
-        origins = _origins(module, outline_of(file, module), attribute)
-        if not origins:
-            break
-        module, attribute = min(origins, key=str)
-        module = resolve_module(module)
-    return module
-
-
 def _passes_on(module: str, found: Outline) -> bool:
     """Whether a module is a package of dqlab that only re-exports names. The user's own packages always count as a whole, which is simpler."""
     return found.facade and _top(module) == "dqlab"
@@ -374,13 +379,13 @@ def _outline_of(file: Path, package: str, *state: int) -> Outline:
     return outline(text, package)
 
 
-def _library(wanted: Callable[[str], object]) -> Iterator[tuple[str, Outline]]:
-    """The modules of dqlab whose text is `wanted`."""
+def _read_library() -> list[tuple[str, Path, str]]:
+    """The name, file and text of every module of dqlab."""
+    modules = []
     for file in sorted(_HERE.rglob("*.py")):
-        if wanted(file.read_text(encoding="utf-8")):
-            parts = file.relative_to(_HERE.parent).with_suffix("").parts
-            module = ".".join(parts[:-1] if parts[-1] == "__init__" else parts)
-            yield module, outline_of(file, module)
+        name = ".".join(file.relative_to(_HERE.parent).with_suffix("").parts).removesuffix(".__init__")
+        modules.append((name, file, file.read_text(encoding="utf-8")))
+    return modules
 
 
 def _data_beside(file: Path) -> list[Path]:
