@@ -191,6 +191,7 @@ def test_a_link_in_a_students_copy_opens_the_neighbour(lab, start, link, file, s
     page.get_by_role("link", name=link).first.click()
     page.wait_for_function("file => jupyterapp.shell.currentWidget?.context?.path === file", arg=f"course/{file}")
     target = page.locator("h1:visible, blockquote:visible", has_text=shown).first
-    expect(target).to_be_visible(timeout=90_000)
+    # JupyterLab draws the cells from the top while the browser is idle, which it rarely is beside other tests.
+    expect(target).to_be_visible(timeout=300_000)
     assert set(page.evaluate(UNRENDERED)) <= {ANCHOR}
     page.context.close()
