@@ -38,7 +38,7 @@ _INSTALLED = {"site-packages", "dist-packages"}
 _LOOKS = {".css", ".js", ".html", ".typed", ".pyc", ".nbi", ".nbc"}  # pages' styles, compiled code: not data
 _DYNAMIC_IMPORTS = {"import_module", "__import__"}
 _MODULE_NAME = re.compile(r"([^\W\d][\w.]*)(?:$|[:{%])")  # also the start of a template, such as "methods.{}"
-_MAY_ATTACH = re.compile(r"\.register\(|^[\w.]+(\.\w+|\[.*\]) = ", re.MULTILINE)
+_ASSIGNS_MEMBER = re.compile(r"\n[\w.]+(\.\w+|\[.*\]) = ")  # re finds a literal newline much faster than ^
 
 
 def _digest_of_all() -> str:
@@ -250,7 +250,7 @@ class Search:
 
     def _use_what_attaches(self) -> None:
         """Reach the modules of dqlab that register something for what is reached, until there are no more."""
-        attaching = [(module, found) for module, found in self._list_library(_MAY_ATTACH.search) if found.attached]
+        attaching = [(module, found) for module, found in self._list_library(_may_attach) if found.attached]
         known = -1
         while known < len(self._counts):
             known = len(self._counts)
@@ -282,6 +282,10 @@ class Search:
                 modules[name] = digest_of(code, *(part for path in data for part in (path.name, path.read_bytes())))
         standard = sys.stdlib_module_names
         return Reached(dict(sorted(modules.items())), frozenset(self._packages - standard - {"__main__"}))
+
+
+def _may_attach(text: str) -> bool:
+    return ".register(" in text or _ASSIGNS_MEMBER.search("\n" + text) is not None
 
 
 def _imports_dynamically(program: Outline | Uses) -> bool:
