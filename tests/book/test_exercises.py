@@ -75,7 +75,11 @@ def test_checkers_tell_right_answers_from_wrong_ones_and_give_fitting_hints(path
         hints = list_hints(test)
         assert not re.search(r"\bhint=", test), "a hint needs its mistake: use mistakes={hint: value}"
         assert hints == {answer["hint"] for answer in wrong if "hint" in answer}
-        runs = [[*exercise.before, exercise.answer(answer["code"])] for answer in [*right, *wrong]]
+        runs = []
+        for answer in [*right, *wrong]:
+            cell = exercise.answer(answer["code"])
+            before = exercise.before if list_needed(f"{test}\n{cell}") else exercise.without_examples
+            runs.append([*before, cell])
         results = run_bare(runs, exercise.name)
         for answer, events in zip(right, results):
             assert join_text(events, "verdict") == "correct", answer["code"] + join_text(events, "stdout", "error")

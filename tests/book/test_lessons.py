@@ -27,6 +27,10 @@ def test_exercises_accept_the_solution_and_reject_the_stub_and_trivial_answers(p
         for description, value in WRONG_ANSWERS.items():
             wrong = f"def {name}(*args, **kwargs):\n    return {value}"
             cases.append((f"returning {description}", exercise.answer(wrong), "Not correct yet"))
-        results = run_bare([[*exercise.before, cell] for _, cell, _ in cases])
+        runs = []
+        for description, cell, _ in cases:
+            before = exercise.before if description == "the solution" else exercise.without_examples
+            runs.append([*before, cell])
+        results = run_bare(runs)
         for (description, _, verdict), events in zip(cases, results, strict=True):
             assert verdict in join_text(events, "stdout", "error"), f"{name}: {description}"

@@ -52,6 +52,11 @@ class Exercise(NamedTuple):
     stub: str
     solution: str
 
+    @property
+    def without_examples(self):
+        """The cells that a verdict needs; test_exercises.py checks that. The examples take seconds."""
+        return ["import numpy as np", self.before[-1]]
+
     def answer(self, code):
         """The exercise's cell with `code` in front of its last statement, the call of `check`."""
         lines = self.stub.splitlines()
