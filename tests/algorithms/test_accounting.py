@@ -34,6 +34,7 @@ from dqlab.algorithms._engine.transport.audit import unwrap
 from dqlab.algorithms._engine.transport.keys import take_key
 from dqlab.algorithms.asynchronous import AsynchronousDSGD
 from tests.support.examples import CASES, quantizer
+from tests.support.sampling import sample_cases
 
 K = 3
 
@@ -283,12 +284,16 @@ def test_every_quantizer_on_every_kind_of_link(family, q):
 
 @pytest.mark.parametrize(
     ("name", "kind", "q"),
-    [
-        ("MARINA", "no minimiser", SignsAndScale(5)),
-        ("gd", "logistic", dqq.Identity(5)),
-        ("cmd_adagrad", "no minimiser", dqq.TernGrad(5)),
-        ("gossip", "rows", SignsAndScale(5)),
-    ],
+    sample_cases(
+        [
+            ("MARINA", "no minimiser", SignsAndScale(5)),
+            ("gd", "logistic", dqq.Identity(5)),
+            ("cmd_adagrad", "no minimiser", dqq.TernGrad(5)),
+            ("gossip", "rows", SignsAndScale(5)),
+        ],
+        start=1,
+        step=2,
+    ),
 )
 def test_compiled_runs_count_the_same(name, kind, q):
     problem, options = PROBLEMS[kind](q.dim), METHODS[name][2]

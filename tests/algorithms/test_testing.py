@@ -8,6 +8,7 @@ import pytest
 import dqlab as dq
 from dqlab import algorithms, testing
 from dqlab.algorithms._engine import execution
+from tests.support.sampling import sample_cases
 
 
 @pytest.fixture(autouse=True)
@@ -107,7 +108,7 @@ CLASSES = {name: cls for name, cls in algorithms.METHODS.items() if isinstance(c
 
 
 @pytest.mark.parametrize("problem", [None, WORKERS], ids=["default", "four workers"])
-@pytest.mark.parametrize("name", CLASSES)
+@pytest.mark.parametrize("name", sample_cases(CLASSES, step=4))
 def test_methods_of_the_library_satisfy_all_contracts(name, problem):
     cls = CLASSES[name]
     method = cls(0.02, local_steps=3) if "local_steps" in cls._fields else cls(0.02)

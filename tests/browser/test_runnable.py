@@ -8,6 +8,7 @@ from bs4 import BeautifulSoup
 
 from tests.support.book import ROOT
 from tests.support.lessons import LESSONS, join_text, list_examples, list_exercises, read_cells, run_bare
+from tests.support.sampling import sample_cases
 
 from . import book
 from .cells import CHAPTER, HOSTILE, NOTEBOOK, Cell, unveil
@@ -242,7 +243,9 @@ def test_without_the_editor_a_cell_still_shows_its_code(fresh_page):
     assert cell.element.locator(".cell_input pre").is_visible()
 
 
-@pytest.mark.parametrize("name", ["pyodide.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "numpy.whl"])
+@pytest.mark.parametrize(
+    "name", sample_cases(["pyodide.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "numpy.whl"], step=3)
+)
 def test_a_missing_file_is_reported(fresh_page, name):
     fresh_page.route(f"**/{name}", lambda route: route.fulfill(status=404))
     assert "Python could not start" in Cell(fresh_page, 0).run("6 * 7")

@@ -4,6 +4,8 @@ import re
 
 import pytest
 
+from tests.support.sampling import sample_cases
+
 from .book import HTML
 
 pytestmark = pytest.mark.browser
@@ -69,12 +71,15 @@ def test_the_first_answer_is_the_chapter(visitor, query, chapter):
 
 @pytest.mark.parametrize(
     ("british", "american", "chapter"),
-    [
-        ("quantisation", "quantization", "differential/differential-quantization"),
-        ("optimisation", "optimization", "precision/simq"),
-        ("neighbours", "neighbors", "collaborative/gossip-and-mixing"),
-        ("quantiser optimisation", "quantizer optimization", "precision/simq"),
-    ],
+    sample_cases(
+        [
+            ("quantisation", "quantization", "differential/differential-quantization"),
+            ("optimisation", "optimization", "precision/simq"),
+            ("neighbours", "neighbors", "collaborative/gossip-and-mixing"),
+            ("quantiser optimisation", "quantizer optimization", "precision/simq"),
+        ],
+        start=3,
+    ),
 )
 def test_both_spellings_find_the_same(visitor, british, american, chapter):
     results = search(visitor, british)
@@ -130,7 +135,7 @@ def test_chapters_come_before_the_glossary_and_the_bibliography(visitor):
     assert results[-1] == "appendix/bibliography.html"
 
 
-@pytest.mark.parametrize("name", ["Theorem 12.1", "lemma  4.1", "Exercise 11.1"])
+@pytest.mark.parametrize("name", sample_cases(["Theorem 12.1", "lemma  4.1", "Exercise 11.1"], start=1))
 def test_a_number_leads_to_the_books_statement(visitor, name):
     address, title = next(iter(search(visitor, name).items()))
     name = " ".join(name.split()).capitalize()

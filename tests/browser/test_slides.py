@@ -16,7 +16,7 @@ pytestmark = pytest.mark.browser
 
 PARTS = ["differential", "precision", "collaborative", "adaptive", "today", "workbench"]
 CHAPTERS = [page.removeprefix("book/") for page in PAGES if Path(page).parent.name in PARTS]
-SAMPLE = ["differential/differential-quantization.html", "precision/simq-plus.html"]
+SAMPLE = ["differential/differential-quantization.html"]
 DECKS = [pytest.param(name, marks=[] if name in SAMPLE else [pytest.mark.exhaustive]) for name in CHAPTERS]
 STATEMENTS = ".proof:is(.theorem, .lemma, .proposition, .corollary)"
 LEFT_OUT = ":is(#exercises, #notes, #notes-on-the-paper, #references) *"

@@ -17,6 +17,7 @@ def run_command(*arguments, folder):
     assert done.returncode == 0, done.stderr
 
 
+@pytest.mark.exhaustive  # repo/test_commands.py runs the same file
 @pytest.mark.slow
 def test_the_example_runs_in_a_fresh_process(tmp_path):
     run_command("example", "logistic.toml", folder=tmp_path)

@@ -9,6 +9,7 @@ import dqlab as dq
 from dqlab.command import main
 from dqlab.comparison import Comparison
 from dqlab.comparison.edges import find_edges
+from tests.support.sampling import sample_cases
 
 QUIET = {"unit": "steps", "trials": 1, "progress": False}
 # Curvatures 1 and 1/100: with a step size of 1, more momentum is better up to 0.81.
@@ -86,7 +87,7 @@ def test_saved_comparisons_keep_their_edges(route, tmp_path):
         pd.testing.assert_frame_equal(again.table(), compared.table())
 
 
-@pytest.mark.parametrize("links", ["", "[links]\nslow = { up = 1e3 }"], ids=["budget", "links"])
+@pytest.mark.parametrize("links", sample_cases(["", "[links]\nslow = { up = 1e3 }"]), ids=["budget", "links"])
 def test_the_command_reports_an_edge(tmp_path, links):
     (tmp_path / "race.toml").write_text(
         "budget = 40\nunit = 'steps'\ntrials = 1\naccuracy = 0.5\n[problem]\nkind = 'random_spectrum'\nkappa = 5\nn = 4\n"

@@ -105,14 +105,14 @@ def test_a_folder_of_results_is_plotted(folder, tmp_path):
     assert "4 bits, é" in (tmp_path / "figure.svg").read_text(encoding="utf8")
 
 
-@for_every("comparison")
+@for_every("comparison", slow=True)
 @pytest.mark.parametrize("name", ["input.toml", "experiment.toml"])
 def test_an_experiment_file_gives_the_same_table(folder, name, tmp_path):
     run_command("run", folder / name, "--out", tmp_path, "--jobs", 1)
     assert_table(pd.read_csv(tmp_path / "table.csv", index_col=0), folder / "table.csv")
 
 
-@for_every("timed")
+@for_every("timed", slow=True)
 @pytest.mark.parametrize("name", ["input.toml", "experiment.toml"])
 def test_an_experiment_file_gives_the_same_standings(folder, name, tmp_path):
     run_command("run", folder / name, "--out", tmp_path, "--jobs", 1)

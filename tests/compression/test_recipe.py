@@ -7,12 +7,15 @@ import sys
 import pytest
 
 from tests.conftest import ROOT
+from tests.support.sampling import sample_cases
 
 PAGE = (ROOT / "book" / "appendix" / "api-compress.md").read_text(encoding="utf8")
 RECIPES = re.findall(r"```python\n(.*?)```\s*```text\n(.*?)```", PAGE, re.S)
 
 
-@pytest.mark.parametrize(("code", "shown"), RECIPES, ids=["federated averaging", "matrices", "PyTorch"])
+@pytest.mark.parametrize(
+    ("code", "shown"), sample_cases(RECIPES, start=1), ids=["federated averaging", "matrices", "PyTorch"]
+)
 def test_a_recipe_in_a_fresh_process(code, shown):
     if "import torch" in code:
         pytest.importorskip("torch")

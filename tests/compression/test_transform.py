@@ -9,6 +9,7 @@ import threadpoolctl
 import dqlab as dq
 from dqlab.compression import container
 from tests.support.arrays import compare, draw, draw_correlated, draw_low_rank
+from tests.support.sampling import sample_cases
 
 pytestmark = pytest.mark.filterwarnings("error::UserWarning", "error::RuntimeWarning")
 MODES = pytest.mark.parametrize("unbiased", [True, False])
@@ -76,7 +77,10 @@ def test_low_rank_is_as_good_as_sending_the_factors(rows, columns, rank, factor_
 
 @pytest.mark.parametrize(
     ("array", "bits"),
-    [(draw_correlated((100, 300)), 0.3), (draw_correlated((24, 16, 3, 3)), 3), (draw_low_rank(60, 70, 8), 0.5)],
+    sample_cases(
+        [(draw_correlated((100, 300)), 0.3), (draw_correlated((24, 16, 3, 3)), 3), (draw_low_rank(60, 70, 8), 0.5)],
+        start=1,
+    ),
     ids=["matrix", "convolution", "factors"],
 )
 def test_the_mean_over_seeds_is_the_input(array, bits):

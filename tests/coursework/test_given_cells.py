@@ -13,7 +13,7 @@ from tests.support.tiny import tiny
 from .given_cells import find_changes
 from .harness import ENVIRONMENT, MASTERS, ROOT
 
-SAMPLE = {"warm-up", "slow-link"}  # the tests of grading run the cells of the others, once each
+SAMPLE = {"slow-link"}  # the tests of grading run the cells of the others, once each
 PATHS = [
     pytest.param(path, marks=[] if path.stem in SAMPLE else [pytest.mark.exhaustive])
     for path in sorted(MASTERS.glob("*.ipynb"))

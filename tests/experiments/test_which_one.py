@@ -14,6 +14,7 @@ from dqlab.comparison import experiment_files, problem_of, variants
 from dqlab.experiments import which_one
 from dqlab.experiments.which_one import staying
 from dqlab.lab import TrialStream
+from tests.support.sampling import sample_cases
 from tests.support.timed import FAST, SLOW, assert_row_repeats, read_settings
 
 STANDINGS = which_one.load_standings()
@@ -77,7 +78,7 @@ def test_every_tuned_parameter_has_three_values():
 
 @pytest.mark.parametrize(
     ("name", "method"),
-    [("quadratics", "float16"), ("softmax-random-minibatch", LOCAL), ("network", "float16, momentum")],
+    sample_cases([("quadratics", "float16"), ("softmax-random-minibatch", LOCAL), ("network", "float16, momentum")]),
 )
 def test_stored_rows_can_be_repeated(name, method):
     problem, methods, settings = which_one.read_experiment(name)

@@ -11,6 +11,7 @@ import pytest
 import dqlab as dq
 from dqlab.experiments.workbench import gradients, stored
 from dqlab.quantizers.entropy_coded.codec import read_header
+from tests.support.sampling import sample_cases
 
 
 def draw_rows(scales, length):
@@ -85,7 +86,7 @@ def test_entropy_coded_eden_reaches_the_error_of_its_cells_in_its_bits(bits, lim
     assert cost.error == pytest.approx(limit, rel=0.05)
 
 
-@pytest.mark.parametrize("name", ["perceptron", "convnet"])
+@pytest.mark.parametrize("name", sample_cases(["perceptron", "convnet"]))
 def test_few_keys_lead_to_another_step_size(name):
     """The first attempt's step does not depend on the key, so only a retry can change it."""
     u = np.concatenate([tensor.ravel() for tensor in dq.comparison.make_gradient(name).values()])

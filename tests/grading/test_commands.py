@@ -65,11 +65,11 @@ WITH_MAKE, WITHOUT_MAKE = printed(
 
 
 def list_gradings():
-    """Each form of the command has one case that is not exhaustive: tests/coursework/test_graders.py runs all but the capstone in its process."""
+    """All but the capstone are exhaustive: tests/coursework/test_graders.py runs them in its process."""
     for name in ASSIGNMENTS:
         marks = [] if name == "capstone" else [pytest.mark.exhaustive]
         yield pytest.param(name, WITH_MAKE.replace("warm-up", name), marks=marks)
-    yield pytest.param("warm-up", WITHOUT_MAKE)
+    yield pytest.param("warm-up", WITHOUT_MAKE, marks=pytest.mark.exhaustive)
 
 
 @needs_masters

@@ -120,7 +120,8 @@ def test_the_grader_shows_what_it_executed_and_nothing_of_the_tests(tmp_path):
     nbformat.write(notebook, tmp_path / "in" / "ada.ipynb")
     options = ["--submissions", "in", "--out", "out", "--assignment", "tiny", "--jobs", "1"]
     environment = {**os.environ, "PYTHONPATH": str(ROOT)}
-    subprocess.run([sys.executable, "-m", "dqlab.grading.grade", *options], cwd=tmp_path, env=environment, check=True)
+    command = [sys.executable, "-c", "from dqlab.command import main; main()", "grade", *options]
+    subprocess.run(command, cwd=tmp_path, env=environment, check=True)
 
     names = ("marking/q2.html", "marking/notebooks/ada.html", "feedback/ada.html")
     page, whole, returned = [(tmp_path / "out" / name).read_text(encoding="utf8") for name in names]

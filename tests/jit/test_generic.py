@@ -18,6 +18,7 @@ from dqlab._jit._generic import generic, jit, plain
 from dqlab._jit.caching.files import folder, make_room
 from tests.conftest import ROOT
 from tests.support import oracles
+from tests.support.sampling import sample_cases
 
 LEARNERS_CELL = """
 import numpy as np
@@ -161,7 +162,7 @@ def shifted(x):
 """
 
 
-@pytest.mark.parametrize(("option", "hits"), [("(cache=False)", 0), ("", 1)])
+@pytest.mark.parametrize(("option", "hits"), sample_cases([("(cache=False)", 0), ("", 1)], start=1))
 def test_edits_of_own_functions_are_seen(tmp_path, option, hits):
     """In the function, in a helper of another file and in a constant of that file, whatever the files' times say."""
 

@@ -95,6 +95,7 @@ def test_loky_blames_only_the_cell_that_kills_its_worker(tmp_path):
     check_crash(tmp_path, resume=True, backend="loky", jobs=2)
 
 
+@pytest.mark.exhaustive  # the test above, with another signal and one job
 @pytest.mark.slow
 def test_loky_survives_a_segfault_with_one_job():
     result = start(sweep, segfault, {"k": range(3)}, backend="loky", jobs=1).result(TIMEOUT)

@@ -271,6 +271,7 @@ def test_every_backend_gives_the_same_bytes(tmp_path, backend, jobs):
     assert saved(one, tmp_path / "saved one") == saved(two, tmp_path / "saved two")
 
 
+@pytest.mark.exhaustive  # comparison/test_cluster.py compares the bytes on a cluster too
 def test_dask_gives_the_same_bytes(tmp_path):
     from dask.distributed import Client, LocalCluster
 

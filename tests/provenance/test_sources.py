@@ -11,6 +11,7 @@ from dqlab._provenance import sources
 from dqlab._provenance.ast_summary import outline
 from dqlab._provenance.sources import reached
 from tests.conftest import ROOT
+from tests.support.sampling import sample_cases
 
 DQ_GD = """
 import dqlab as dq
@@ -40,7 +41,7 @@ sweep(lambda stream, n: {"x": stream("x").random(n)}, {"n": [1, 2]}, trials=1, s
 """
 
 
-@pytest.mark.parametrize("program", [DQ_GD, MESSAGES, GOSSIP, BY_NAME, SWEEP])
+@pytest.mark.parametrize("program", sample_cases([DQ_GD, MESSAGES, GOSSIP, BY_NAME, SWEEP], step=3))
 def test_every_module_that_runs_is_reached(program, tmp_path):
     """Watch a program run, uncompiled so that Python sees every call, and compare."""
     watch = """

@@ -12,6 +12,7 @@ from dqlab import quantizers as dqq
 from dqlab.quantizers import covering, declared_bounds, domains, moments
 from dqlab.quantizers.own import VERBS
 from tests.support.examples import CASES, quantizer
+from tests.support.sampling import sample_cases
 
 LEVELS = 16
 DIM = 8
@@ -151,10 +152,28 @@ def test_every_declaration_about_errors_or_the_domain_has_a_contract():
     assert untested == {"inside", "overflows", "room"}  # definitions and a limit of the arithmetic, not claims
 
 
+# Each takes seconds, and has a relative that stays in the suite.
+SLOW_CLASSES = {
+    dqq.Blockwise,
+    dqq.CoordinateUniform,
+    dqq.EliasQSGD,
+    dqq.Float16,
+    dqq.NaturalDithering,
+    dqq.SimQ,
+    dqq.SubsampledRATQ,
+    dqq.SystematicSimQ,
+}
+
+
 @pytest.mark.parametrize(
     ("cls", "which"),
     [
-        pytest.param(cls, which, id=f"{cls.__name__}-{which}", marks=[pytest.mark.exhaustive] * (which != 1))
+        pytest.param(
+            cls,
+            which,
+            id=f"{cls.__name__}-{which}",
+            marks=[pytest.mark.exhaustive] * (which != 1 or cls in SLOW_CLASSES),
+        )
         for cls, which in CASES
     ],
 )
@@ -163,7 +182,9 @@ def test_the_bounds_of_the_library_hold(cls, which):
         contract(quantizer(cls, which))
 
 
-@pytest.mark.parametrize("subject", [dqq.SimQ(0.1, 5), dqq.AGUQ(0.01, 2, 7), dqq.RandK(1, 3000)], ids=repr)
+@pytest.mark.parametrize(
+    "subject", sample_cases([dqq.SimQ(0.1, 5), dqq.AGUQ(0.01, 2, 7), dqq.RandK(1, 3000)], start=1), ids=repr
+)
 def test_small_domains_and_rare_outcomes_raise_no_false_alarm(subject):
     assert list_broken(subject) == []
 

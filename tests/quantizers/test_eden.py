@@ -14,6 +14,7 @@ from dqlab import quantizers as dqq
 from dqlab.bits import DecodeError, Message
 from dqlab.quantizers.rotated import Eden, Trellis, eden, haar, levels, rotation
 from tests.support import rotated, rotated_levels
+from tests.support.sampling import sample_cases
 
 both = pytest.mark.parametrize("cls", [Eden, Trellis])
 pytestmark = pytest.mark.filterwarnings("ignore:shared. repeated calls")
@@ -102,7 +103,7 @@ def test_error_at_other_rates(bits):
 
 
 @pytest.mark.statistical
-@pytest.mark.parametrize("dim", [2, 3, 5, 16, 64, 127, 128, 4096, 7168])
+@pytest.mark.parametrize("dim", sample_cases([2, 3, 5, 16, 64, 127, 128, 4096, 7168], step=2))
 @pytest.mark.parametrize(("cls", "bits"), [(Eden, 0.5), (Eden, 1), (Trellis, 1)])
 def test_mean_of_many_draws_is_the_input(cls, bits, dim):
     draws = 3000 if dim < 1000 else 200

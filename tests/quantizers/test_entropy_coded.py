@@ -12,6 +12,7 @@ from dqlab.bits import DecodeError, Message
 from dqlab.quantizers import EntropyCoded, encode, quantize, receive, send
 from dqlab.streams import stream
 from tests.support.entropy_coded import round_as_announced
+from tests.support.sampling import sample_cases
 
 KINDS = {
     "gaussian": lambda rng, d: rng.standard_normal(d),
@@ -82,7 +83,7 @@ def test_error_on_real_gradients(name, unbiased):
 
 
 @pytest.mark.statistical
-@pytest.mark.parametrize("kind", ["two entries", "sparse", "spiky", "constant", "rows"])
+@pytest.mark.parametrize("kind", sample_cases(["two entries", "sparse", "spiky", "constant", "rows"], step=4))
 @pytest.mark.parametrize(("bits", "dim"), [(2, 5), (1, 128), (0.25, 2000), (4, 300)])
 def test_the_mean_over_keys_is_the_vector(kind, bits, dim):
     u, q, count = draw(kind, dim), EntropyCoded(bits, dim), 3000

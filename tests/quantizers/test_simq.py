@@ -20,6 +20,7 @@ from dqlab.quantizers.simq_plus import sorted_uniforms
 from dqlab.streams import stream
 from dqlab.theory import mayekar
 from tests.support import unbiased
+from tests.support.sampling import sample_cases
 
 COMPARISONS = 2000  # how many means are compared here, at most
 N, D = 20_000, 24
@@ -50,7 +51,7 @@ def schemes():
 
 @pytest.mark.parametrize("name", schemes())
 @pytest.mark.parametrize("shape", shapes())
-@pytest.mark.parametrize("norm", [2.0, 0.5])  # on the sphere, and inside
+@pytest.mark.parametrize("norm", sample_cases([2.0, 0.5], start=1))  # on the sphere, and inside
 def test_unbiased_with_the_exact_second_moment(name, shape, norm):
     q, y = schemes()[name], norm * shapes()[shape]
     k, l1, l2 = getattr(q, "repeats", 1), np.abs(y).sum(), np.linalg.norm(y)

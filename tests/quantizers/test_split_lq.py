@@ -17,6 +17,7 @@ from dqlab.bits import DecodeError, Message, int_to_message, message_to_int
 from dqlab.streams import stream
 from dqlab.theory import mayekar
 from tests.support.moments import bernstein, on_sphere, outputs, shapes
+from tests.support.sampling import sample_cases
 
 D, N = 48, 3000
 QUANTIZERS = {
@@ -33,7 +34,7 @@ def support(q, y):
     return np.flatnonzero(dqq.encode(q, y)[q.dim : 2 * q.dim]) if q.entries else np.array([], int)
 
 
-@pytest.mark.parametrize("name", QUANTIZERS)
+@pytest.mark.parametrize("name", sample_cases(QUANTIZERS, step=2))
 def test_split_is_unbiased(name):
     """On the sphere, inside the ball, and just at the threshold; coordinate by coordinate and along the input."""
     q = dqq.SplitLq(*QUANTIZERS[name])
