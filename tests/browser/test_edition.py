@@ -176,12 +176,12 @@ def test_answers_and_solutions_wait_when_all_cells_have_run(lab):
 @pytest.mark.parametrize(
     ("start", "link", "file", "shown"),
     [
-        ("precision/simq", "Theorem 11.2", "precision/oracles.ipynb", "Theorem 11.2 ("),
+        ("coursework/warm-up", "student guide", "coursework/student-guide.md", "For students"),
         pytest.param(
-            "coursework/warm-up",
-            "student guide",
-            "coursework/student-guide.md",
-            "For students",
+            "precision/simq",
+            "Theorem 11.2",
+            "precision/oracles.ipynb",
+            "Theorem 11.2 (",
             marks=pytest.mark.exhaustive,
         ),
     ],

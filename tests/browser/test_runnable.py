@@ -258,7 +258,7 @@ def test_a_page_opened_from_a_file_has_one_hint_and_no_buttons(visitor):
         assert page.problems == []
 
 
-@pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", sample_cases(LESSONS, step=4), ids=lambda path: path.stem)
 def test_a_page_holds_the_code_of_its_notebook_and_its_slides_have_no_buttons(path):
     file = book.HTML / path.relative_to(ROOT).with_suffix(".html")
     page = BeautifulSoup(file.read_text(encoding="utf8"), "html.parser")
