@@ -143,7 +143,6 @@ def test_axe_finds_nothing_serious(thin):
     assert violations(thin) == []
 
 
-@pytest.mark.exhaustive  # it checks a shortcut of the other tests
 def test_one_pale_paragraph_among_many_is_found(visitor):
     with visitor.page("book/differential/quantizers.html") as page:
         page.look = 1300, "light"

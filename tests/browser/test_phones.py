@@ -73,7 +73,6 @@ def test_wide_tables_are_lists(view):
     assert wide == []
 
 
-@pytest.mark.exhaustive  # it checks a shortcut of the other tests
 def test_a_page_opened_on_a_telephone_is_as_one_made_narrow(visitor):
     """So one visit tells of both."""
     path = "book/appendix/notation.html"

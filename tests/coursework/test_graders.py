@@ -7,8 +7,6 @@ from collections import Counter
 import nbformat
 import pytest
 
-from tests.support.sampling import sample_cases
-
 from . import harness
 from .harness import MASTERS, Assignment, Warm, lost, results_of, submissions
 from .shipped import SHIPPED
@@ -150,7 +148,7 @@ def left_out(assignment):
     return cells, optional
 
 
-@pytest.mark.parametrize("name", sample_cases(ASSIGNMENTS, step=3))
+@pytest.mark.parametrize("name", ASSIGNMENTS)
 def test_nothing_needs_an_optional_question(name, monkeypatch):
     """Without them the notebook runs to its end, and no other question loses a point."""
     assignment = Assignment(MASTERS / f"{name}.ipynb")
