@@ -30,7 +30,7 @@ $(LAB):   WITHIN := $(BOOK) $(GRADE)
 $(TEST):  WITHIN := $(BOOK) $(GRADE) $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help book test test-library test-tools test-site test-course test-all durations check coverage types contracts bounds kernels lint serve site pdf zip lab bench assignments grade leaderboard public-copy clean
+.PHONY: help book freeze test test-library test-tools test-site test-course test-all durations check coverage types contracts bounds kernels lint serve site pdf zip lab bench assignments grade leaderboard public-copy clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-12s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
@@ -45,10 +45,13 @@ $(BOOK) $(GRADE) $(LAB) $(TEST): requirements.lock pyproject.toml
 	@$(BIN)/python -W ignore -m compileall -qq -j 0 -x '$(LATER)' $(VENV)/lib dqlab || true
 	@touch $(WITHIN) $@
 
-book: $(BOOK) ## build the book in _build/html, every chapter executed (ONLY=book/differential/lattices.ipynb: one of them)
-	@$(BIN)/python book/build.py $(ONLY)
+book: $(BOOK) ## build the book in _build/html from the stored outputs (EXECUTE=1: execute every chapter; ONLY=book/differential/lattices.ipynb: one chapter)
+	@$(BIN)/python book/build.py $(if $(EXECUTE),--execute) $(ONLY)
 
-# Each stage is 'name=command'. `make book` reuses the outputs that the notebooks showed under nbval.
+freeze: $(BOOK) ## execute the chapters and store their outputs in book/_outputs (ONLY=...: one of them)
+	@$(BIN)/python book/build.py --freeze $(ONLY)
+
+# Each stage is 'name=command'. nbval executes every notebook, which also checks the stored outputs.
 STAGES    := $(BIN)/python -m tests.support.stages
 STYLE     := 'style=$(BIN)/ruff check . && $(BIN)/ruff format --check .'
 NOTEBOOKS := 'notebooks=$(PYTEST) -p tests.support.notebooks --dist loadfile --nbval-lax --nbval-current-env book'
