@@ -18,7 +18,6 @@ def run_command(*arguments, folder):
 
 
 @pytest.mark.exhaustive  # repo/test_commands.py runs the same file
-@pytest.mark.slow
 def test_the_example_runs_in_a_fresh_process(tmp_path):
     run_command("example", "logistic.toml", folder=tmp_path)
     path = tmp_path / "logistic.toml"

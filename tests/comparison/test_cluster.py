@@ -69,7 +69,6 @@ def folder(tmp_path):
     return tmp_path
 
 
-@pytest.mark.slow
 def test_a_cluster_gives_the_same_bytes(folder):
     from distributed import Client
 

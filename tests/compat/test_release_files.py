@@ -188,7 +188,6 @@ def project(tmp_path_factory):
     return root
 
 
-@pytest.mark.slow
 @for_every("grades", slow=True)
 def test_a_notebook_gets_its_points_and_manual_marks_survive(folder, project, tmp_path):
     copy = shutil.copytree(folder, tmp_path / "course")
@@ -201,7 +200,6 @@ def test_a_notebook_gets_its_points_and_manual_marks_survive(folder, project, tm
     assert course.COMMENT in (copy / "out" / "feedback" / "ada.html").read_text(encoding="utf8")
 
 
-@pytest.mark.slow
 @for_every("gradebook", slow=True)
 def test_a_gradebook_is_filled_in_the_column_that_was_chosen_before(folder, project, tmp_path):
     copy = shutil.copytree(folder, tmp_path / "course")
@@ -211,7 +209,6 @@ def test_a_gradebook_is_filled_in_the_column_that_was_chosen_before(folder, proj
     assert float(pd.read_csv(copy / "out" / "gradebook.csv")["Week 3 (7)"].iloc[-1]) == 5.5 / 7 * 14
 
 
-@pytest.mark.slow
 @for_every("marking", slow=True)
 def test_marks_from_the_page_count_with_the_deduction_until_the_answer_changes(folder, project, tmp_path):
     copy = shutil.copytree(folder, tmp_path / "course")

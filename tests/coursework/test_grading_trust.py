@@ -18,7 +18,6 @@ from dqlab.grading import autograder, grade, launch, sandbox
 from tests.conftest import ROOT
 from tests.support.tiny import CELLS, TINY
 
-pytestmark = pytest.mark.slow
 SETUP = 'import numpy as np\nfrom dqlab import coursework\nme = coursework.student("{}", term="2026")'
 SQUARE = "def square(x):\n    return np.multiply(x, x)"
 THIRD = "def third(x):\n    return x / 3"

@@ -154,7 +154,6 @@ def test_gradescope_gives_the_points_of_dqlab_grade(course, home, results, tmp_p
     assert results["score"] == local["by_tests"] and local["flags"] == local["notes"] == []
 
 
-@pytest.mark.slow
 def test_gradescope_grades_the_students_data_and_holds_hidden_results_back(results):
     text = json.dumps(results)
     assert list_scores(results) == [6, 3, 0] and results["score"] == 9

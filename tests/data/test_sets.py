@@ -288,7 +288,6 @@ def test_a_cache_that_cannot_be_written_costs_no_data(home, packages, monkeypatc
     assert data.load("docstrings").X.shape == (3, 4)
 
 
-@pytest.mark.slow
 def test_docstrings_are_thousands_of_real_texts_with_labels_that_can_be_learnt():
     """What the design asks of the embedded text; in the user's own cache, so that chapters find it there."""
     from sklearn.linear_model import LogisticRegression

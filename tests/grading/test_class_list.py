@@ -50,7 +50,6 @@ def report(folder, made, roster=(), due=None):
     return read_rows(folder)
 
 
-@pytest.mark.slow
 def test_the_command_accounts_for_the_whole_class_and_respects_the_umask(tmp_path):
     (tmp_path / "book" / "coursework" / "masters").mkdir(parents=True)
     nbformat.write(tiny(), tmp_path / "book" / "coursework" / "masters" / "tiny.ipynb")

@@ -106,7 +106,6 @@ DISPLAYS = [
 ]
 
 
-@pytest.mark.slow
 def test_the_grader_shows_what_it_executed_and_nothing_of_the_tests(tmp_path):
     (tmp_path / "book" / "coursework" / "masters").mkdir(parents=True)
     nbformat.write(tiny(), tmp_path / "book" / "coursework" / "masters" / "tiny.ipynb")

@@ -370,7 +370,6 @@ def test_canvas_gets_feedback_of_the_type_that_was_handed_in(run, tmp_path):
 
 
 @pytest.mark.exhaustive  # test_class_list.py and compat/test_release_files.py grade with a roster too
-@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("make") or os.name != "posix", reason="needs make")
 def test_make_grade_goes_from_the_class_list_to_the_gradebook(tmp_path):
     (tmp_path / "book" / "coursework" / "masters").mkdir(parents=True)

@@ -4,8 +4,6 @@ import os
 import subprocess
 import sys
 
-import pytest
-
 from dqlab.grading import launch
 from tests.conftest import ROOT
 
@@ -17,7 +15,6 @@ if __name__ == "__main__":
     raise SystemExit(process.exitcode)"""
 
 
-@pytest.mark.slow
 def test_the_working_directory_does_not_shadow_the_library(tmp_path):
     """Like the command dqlab, the script is outside the course. With ``python -P`` the fault would not show."""
     script = tmp_path / "start.py"
@@ -29,7 +26,6 @@ def test_the_working_directory_does_not_shadow_the_library(tmp_path):
     subprocess.run([sys.executable, script], cwd=course, env=environment, check=True, timeout=300)
 
 
-@pytest.mark.slow
 def test_a_process_that_ends_at_once_gives_a_reason_and_leaves_the_environment_unchanged(monkeypatch):
     monkeypatch.setenv("PYTHONPATH", "instructor")
     monkeypatch.setattr(launch, "_child", max)  # it raises a TypeError before any log is open

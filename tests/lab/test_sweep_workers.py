@@ -90,13 +90,11 @@ def check_crash(tmp_path, resume, **options):
     assert (count(log, "[0235]-*"), count(log, "1-*")) == (finished, crashes + 2)
 
 
-@pytest.mark.slow
 def test_loky_blames_only_the_cell_that_kills_its_worker(tmp_path):
     check_crash(tmp_path, resume=True, backend="loky", jobs=2)
 
 
 @pytest.mark.exhaustive  # the test above, with another signal and one job
-@pytest.mark.slow
 def test_loky_survives_a_segfault_with_one_job():
     result = start(sweep, segfault, {"k": range(3)}, backend="loky", jobs=1).result(TIMEOUT)
     assert result.frame.value.tolist() == [0, 2] and "WorkerDied" in result.failures[0].traceback
@@ -135,14 +133,12 @@ def open_cluster(workers, threads, **options):
             yield client
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("resume", [False, pytest.param(True, marks=pytest.mark.exhaustive)])
 def test_dask_blames_only_the_cell_that_kills_its_worker(tmp_path, resume):
     with open_cluster(1, 4):
         check_crash(tmp_path, resume, backend="dask")
 
 
-@pytest.mark.slow
 def test_dask_waits_for_a_slow_restart_and_resends_data_and_queued_cells_after_a_segfault():
     data = np.ones(100_000)
     key = "distributed.deploy.lost-worker-timeout"  # no process restarts within 1 ms
@@ -159,7 +155,6 @@ def test_dask_waits_for_a_slow_restart_and_resends_data_and_queued_cells_after_a
             start(sweep, trial, {"k": [0]}, backend="dask").result(TIMEOUT)
 
 
-@pytest.mark.slow
 def test_a_sweep_returns_when_its_last_worker_is_dead(tmp_path):
     with configure({"dqlab.lost-workers-timeout": "1s"}), open_cluster(0, 1) as client:
         command = [sys.executable, "-m", "dask", "worker", client.scheduler.address, "--host", "127.0.0.1"]
@@ -258,7 +253,6 @@ except KeyboardInterrupt:
 """
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="needs POSIX signals")
 @pytest.mark.parametrize(
     ("backend", "send"),

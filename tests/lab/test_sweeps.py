@@ -595,7 +595,6 @@ def environment():
     return {**os.environ, "PYTHONPATH": path}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kills", [4, pytest.param(20, marks=pytest.mark.exhaustive)])
 def test_kills_lose_nothing(tmp_path, kills):
     shutil.copytree(ROOT / "dqlab", tmp_path / "dqlab", ignore=shutil.ignore_patterns("__pycache__"))

@@ -40,7 +40,6 @@ def digests(precision):
     return found
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("precision", ["float32", pytest.param("float64", marks=pytest.mark.exhaustive)])
 def test_the_simplest_processor_sends_and_reads_the_same_bits(precision):
     """Each precision compiles every quantizer for both processors."""

@@ -36,7 +36,6 @@ def measure(rank, X, y, case, settings):
     return {name: np.mean([train(rank, X, y, case, seed, one) for seed in range(3)]) for name, one in settings.items()}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "case", ["classes", *(pytest.param(one, marks=pytest.mark.exhaustive) for one in ("equal", "weak loss"))]
 )

@@ -48,7 +48,6 @@ def are_equal(folder, *names):
     return len({(folder / f"{name}{rank}").read_bytes() for name in names for rank in (0, 1)}) == 1
 
 
-@pytest.mark.slow
 def test_a_killed_rank_is_reported_and_the_job_resumes_bit_for_bit(tmp_path):
     assert "another rank did not answer after step 12" in start(tmp_path, "kill").stderr
     resumed = start(tmp_path, "resume")

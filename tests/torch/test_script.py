@@ -32,7 +32,6 @@ def run_torchrun(page, folder):
     return done.stdout
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("start", ["forked", pytest.param("torchrun", marks=pytest.mark.exhaustive)])
 def test_the_script_trains_and_resumes(run, tmp_path, start):
     """test_rounds_restart.py always uses torchrun."""

@@ -43,7 +43,6 @@ def test_only_the_product_of_eta_and_lambda_matters(method):
     assert not np.allclose(losses, apart, rtol=1e-3)
 
 
-@pytest.mark.slow
 def test_table_3_images_a_kept_run_again():
     """A cell of the kept table, made anew: rounding may differ from machine to machine, and grows with the steps."""
     kept = xu.kept_images("digits").frame
