@@ -21,6 +21,6 @@ repos:
         pass_filenames: false  # pyproject.toml says what is checked
       - id: nbstripout
         name: nbstripout (keeps cells tagged keep_output)
-        entry: .venv/bin/nbstripout
+        entry: .venv/bin/nbstripout --keep-id  # readers' work is stored under the ids of the cells
         language: system
         types: [jupyter]
