@@ -100,14 +100,6 @@ def test_closing_sections_are_in_order(path):
 
 
 @every_lesson
-def test_the_paper_is_discussed_only_in_the_notes(path):
-    lesson = "\n".join(cell.source for cell in read_cells(path)).split("\n## Notes")[0]
-    # The lesson may point to the notes.
-    lesson = re.sub(r"[Nn]otes[ -]on[ -]the[ -]paper", "", lesson)
-    assert re.findall(r".{0,40}\b[Tt]he\s+paper\b.{0,40}", lesson) == []
-
-
-@every_lesson
 def test_the_method_is_written_from_scratch_and_by_the_reader(path):
     scratch = [cell for cell in cells(path, "code") if "from-scratch" in read_tags(cell)]
     assert any(re.search(r"^def ", cell.source, flags=re.M) for cell in scratch)

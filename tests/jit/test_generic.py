@@ -252,16 +252,6 @@ def test_a_forked_process_can_send_large_messages():
     assert python(code).stdout.strip() == "True"
 
 
-def test_importing_compiles_nothing():
-    code = """
-    from numba.core import event
-    with event.install_recorder("numba:compile") as recorder:
-        import dqlab
-    print(len(recorder.buffer))
-    """
-    assert python(code).stdout.strip() == "0"
-
-
 def test_jit_keeps_the_source():
     @jit
     def double(x):

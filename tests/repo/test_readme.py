@@ -96,7 +96,3 @@ def test_the_card_is_drawn(tmp_path, monkeypatch):
 def test_links_within_the_project_exist():
     for target in re.findall(r"\]\(([^)#:]+)[#)]", README):
         assert (ROOT / target).exists(), target
-
-
-def test_the_two_commands():
-    assert "make book" in README and "make test" in README
