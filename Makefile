@@ -4,7 +4,8 @@ PYTHON ?= python3
 VENV   ?= .venv
 BIN    := $(VENV)/bin
 WORKERS ?= auto
-OPTIONS := -q -n $(WORKERS)
+# .ci/run sets TEST_DEADLINE, the Unix time after which no file of tests starts.
+OPTIONS := -q -n $(WORKERS) $(if $(TEST_DEADLINE),-p tests.support.deadline --deadline=$(TEST_DEADLINE))
 PYTEST := $(BIN)/python -m pytest $(OPTIONS)
 SUBMAKE := $(MAKE)
 # The round trip of every quantizer's messages, which is slow to compile with bounds checks.
@@ -30,10 +31,10 @@ $(LAB):   WITHIN := $(BOOK) $(GRADE)
 $(TEST):  WITHIN := $(BOOK) $(GRADE) $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help book freeze test test-library test-tools test-site test-course test-all durations check coverage types contracts bounds kernels lint serve site pdf zip lab bench assignments grade leaderboard public-copy clean
+.PHONY: help book freeze test test-library test-tools test-site test-course test-essential test-all durations check coverage types contracts bounds kernels lint serve site pdf zip lab bench assignments grade leaderboard public-copy clean
 
 help: ## show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-12s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
+	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
 
 # Files are compiled at the end, on all cores: pip would do it on one, and the sandboxes of graded notebooks cannot keep what they compile.
 # More than half are tests of packages, or large packages that no notebook loads: Python compiles of them what it needs.
@@ -77,6 +78,12 @@ test-site: $(TEST) book ## build the book, and test the build and one page of ea
 test-course: $(TEST) ## test the assignments, their graders and the instructors' commands
 	@$(STAGES) $(call suite,course,$(PYTEST))
 
+# The public copy has no masters.
+GRADED := $(if $(wildcard book/coursework/masters/*.ipynb),'graded notebook=$(BIN)/python .ci/grade_solution.py')
+
+test-essential: $(TEST) book ## the few files of those four suites that CI always runs, and one graded notebook; needs Chromium
+	@$(STAGES) 'essential=$(RETRYING) --dist loadfile -m "not exhaustive" --essential=only tests' $(GRADED)
+
 test-all: $(TEST) ## all of these, with the exhaustive tests: every page at every width and theme, every known submission, the PDF, the recipes; needs PyTorch
 	@$(BIN)/python -m tests.recipes.environment
 	@$(STAGES) $(STYLE) $(NOTEBOOKS) 'types, book and kernels=$(TOGETHER) book types contracts bounds' 'tests=$(RETRYING) --dist loadfile tests'
@@ -85,7 +92,7 @@ durations: $(TEST) ## run every suite with an empty kernel cache, and store the 
 	rm -rf _build/durations
 	NUMBA_CACHE_DIR="$(CURDIR)/_build/durations" $(QUIETLY) --keep-going test test-library test-tools test-course test-site SUITE_FLAGS=--store-durations
 
-check: $(TEST) ## quick check: style, types, and the tests nearest to what has changed since main (SINCE=commit)
+check: $(TEST) ## style, types, and the tests that CONTRIBUTING.md lists for what has changed since main (SINCE=commit)
 	@$(STAGES) $(STYLE) 'types=$(BIN)/mypy' 'tests=$(BIN)/python -m tests.support.affected $(SINCE)'
 
 # Compiled code is invisible to coverage.py. These tests reach the kernels, and are fast enough without compilation.

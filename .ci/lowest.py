@@ -51,7 +51,7 @@ def main(arguments: list[str]) -> int:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf8"))["project"]
     pins = lowest(project)
     if smoke:
-        # dqlab is imported from this folder. Installing it would write here while `make test` installs it too.
+        # dqlab is imported from this folder.
         python = install("lowest-library", pins, *project["dependencies"], *SMOKE_NEEDS)
         tests = SMOKE + arguments[1:]
     else:

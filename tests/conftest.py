@@ -8,8 +8,9 @@ from pathlib import Path
 
 import pytest
 
+from .support.deadline import LEFT
 from .support.durations import store_durations
-from .support.suites import TARGETS, find_suite, list_unassigned
+from .support.suites import SUITES, find_suite, is_essential, list_unassigned
 from .support.workers import Sharing, longest_first
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -28,15 +29,24 @@ def find_chromium():
 
 
 def pytest_addoption(parser):
-    parser.addoption("--suite", choices=list(TARGETS), help="collect only this suite of tests/support/suites.py")
+    parser.addoption("--suite", choices=list(SUITES), help="collect only this suite of tests/support/suites.py")
+    parser.addoption("--essential", choices=["only", "omit"], help="select by ESSENTIAL of tests/support/suites.py")
     parser.addoption("--store-durations", action="store_true", help="update tests/support/durations.csv")
 
 
 def pytest_ignore_collect(collection_path, config):
     """Leave out the files of other suites before they are imported."""
-    suite = config.getoption("suite", None)
     is_test_file = collection_path.match("test_*.py") and collection_path.is_relative_to(ROOT / "tests")
-    if suite and is_test_file and find_suite(collection_path.relative_to(ROOT / "tests")) != suite:
+    if not is_test_file:
+        return None
+    path = collection_path.relative_to(ROOT / "tests")
+    suite = config.getoption("suite", None)
+    if suite and find_suite(path) != suite:
+        return True
+    essential = config.getoption("essential", None)
+    if essential == "only" and not is_essential(path):
+        return True
+    if essential == "omit" and is_essential(path):
         return True
     return None  # False would overrule --ignore
 
@@ -69,6 +79,8 @@ def pytest_collection_modifyitems(config, items):
 
 def pytest_runtest_logreport(report):
     """Remember how each test ended, without the brackets of its parameters."""
+    if LEFT in report.user_properties:  # like a test of another suite, it says nothing about its claim
+        return
     test = report.nodeid.split("[")[0]
     seconds[test.split("::")[0]] += report.duration
     if report.skipped or report.failed or hasattr(report, "wasxfail"):

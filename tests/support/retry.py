@@ -8,11 +8,14 @@ import json
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 import pytest
 
 BROWSER_TESTS = "tests/browser/"
+# A second attempt belongs to a file that has started. But each may wait for a timeout, so few fit after the deadline.
+MOST_LATE_RETRIES = 3
 
 
 def run_pytest(arguments):
@@ -26,10 +29,18 @@ def run_pytest(arguments):
         return status, list(json.loads(record.read_text(encoding="utf8")))
 
 
+def is_late(arguments):
+    deadlines = [argument.split("=")[1] for argument in arguments if argument.startswith("--deadline=")]
+    return any(time.time() >= float(deadline) for deadline in deadlines)
+
+
 def main(arguments):
     status, failed = run_pytest(arguments)
     again = [test for test in failed if test.startswith(BROWSER_TESTS)]
     if status != pytest.ExitCode.TESTS_FAILED or not again:
+        return status
+    if is_late(arguments) and len(again) > MOST_LATE_RETRIES:
+        print("Too many browser tests failed to run them again after the deadline")
         return status
     print("Running the failed browser tests once more, alone", flush=True)
     second_status, failed_twice = run_pytest(["-q", *again])

@@ -1,7 +1,6 @@
 """Run the stages of a test target, and end with a summary of them all.
 
 ``python -m tests.support.stages "name=command" ...`` runs shell commands in turn, also after one has failed.
-A stage named by ``--background`` starts in its turn and runs beside the later ones. Its output comes after theirs.
 """
 
 import argparse
@@ -9,51 +8,31 @@ import re
 import subprocess
 import sys
 import time
-from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
-COUNT = re.compile(r"(\d+) (passed|failed|skipped|error)")
+COUNT = re.compile(r"(\d+) (passed|failed|skipped|left|error)")
 PYTEST_SUMMARY = re.compile(r" in [\d.]+s\b")
 REPORTED_TEST = re.compile(r"(FAILED|ERROR|FLAKY) (\S+\.(?:py|ipynb)\b.*?)(?: - .*)?")
 
 
 class Outcome(NamedTuple):
     name: str
-    status: int
+    status: int | None  # None if the stage did not start
     lines: list[str]
     seconds: float
 
 
-def run_stage(name, command, quiet=False):
-    """Run a command, and pass its output on unless it is quiet."""
+def run_stage(name, command):
+    """Run a command, and pass its output on."""
+    print(f"== {name}", flush=True)
     start = time.monotonic()
     printed = bytearray()
-    errors = subprocess.STDOUT if quiet else None
-    with subprocess.Popen(command, shell=True, stdout=subprocess.PIPE, stderr=errors, close_fds=False) as process:
+    with subprocess.Popen(command, shell=True, stdout=subprocess.PIPE, close_fds=False) as process:
         while chunk := process.stdout.read1():
             printed += chunk
-            if not quiet:
-                sys.stdout.buffer.write(chunk)
-                sys.stdout.flush()
+            sys.stdout.buffer.write(chunk)
+            sys.stdout.flush()
     return Outcome(name, process.returncode, printed.decode(errors="replace").splitlines(), time.monotonic() - start)
-
-
-def run_stages(stages, background):
-    outcomes = []
-    started = []
-    with ThreadPoolExecutor(len(stages)) as pool:
-        for stage in stages:
-            name, _, command = stage.partition("=")
-            if name in background:
-                started.append(pool.submit(run_stage, name, command, quiet=True))
-            else:
-                print(f"== {name}", flush=True)
-                outcomes.append(run_stage(name, command))
-        for future in started:
-            outcome = future.result()
-            print(f"== {outcome.name}", *outcome.lines, sep="\n", flush=True)
-            outcomes.append(outcome)
-    return outcomes
 
 
 def count_outcomes(lines):
@@ -71,30 +50,49 @@ def find_reported(lines):
     return {match[2]: match[1] for match in matches}
 
 
+def find_left(outcome):
+    """Return the lines that name the files left at the deadline. Those of an inner summary already name their stage."""
+    summarised = [line for line in outcome.lines if line.startswith("LEFT in ")]
+    if summarised:
+        return summarised
+    return [line.replace("LEFT", f"LEFT in {outcome.name}", 1) for line in outcome.lines if line.startswith("LEFT: ")]
+
+
+def describe_outcome(outcome):
+    if outcome.status is None:
+        return f"{outcome.name} left"
+    verdict = "FAILED" if outcome.status else "ok"
+    details = [*count_outcomes(outcome.lines), f"{outcome.seconds:.0f} s"]
+    return f"{outcome.name} {verdict} ({', '.join(details)})"
+
+
+def report_outcomes(outcomes, seconds):
+    """Print the summary, and return the exit status."""
+    print("== summary")
+    reported = {}
+    for outcome in outcomes:
+        reported |= find_reported(outcome.lines)
+        for line in find_left(outcome):
+            print(line)
+    for test, verdict in reported.items():
+        print(verdict, test)
+    failed = any(outcome.status for outcome in outcomes)
+    print(f"{'FAILED' if failed else 'PASSED'} in {seconds / 60:.1f} min: {'; '.join(map(describe_outcome, outcomes))}")
+    return int(failed)
+
+
 def main(arguments):
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("stages", nargs="+")
     parser.add_argument("--note", help="a line to print after the summary")
-    parser.add_argument("--background", action="append", default=[], help="a stage that the later ones do not wait for")
     options = parser.parse_args(arguments)
 
     start = time.monotonic()
-    parts = []
-    reported = {}
-    failed = False
-    for name, status, lines, seconds in run_stages(options.stages, options.background):
-        details = [*count_outcomes(lines), f"{seconds:.0f} s"]
-        parts.append(f"{name} {'FAILED' if status else 'ok'} ({', '.join(details)})")
-        reported |= find_reported(lines)
-        failed |= status != 0
-
-    print("== summary")
-    for test, verdict in reported.items():
-        print(verdict, test)
-    print(f"{'FAILED' if failed else 'PASSED'} in {(time.monotonic() - start) / 60:.1f} min: {'; '.join(parts)}")
+    outcomes = [run_stage(*stage.split("=", 1)) for stage in options.stages]
+    status = report_outcomes(outcomes, time.monotonic() - start)
     if options.note:
         print(options.note)
-    return int(failed)
+    return status
 
 
 if __name__ == "__main__":

@@ -2,17 +2,9 @@
 
 from pathlib import Path, PurePath
 
-# The make target that runs each suite.
-TARGETS = {
-    "core": "test",
-    "library": "test-library",
-    "tools": "test-tools",
-    "course": "test-course",
-    "site": "test-site",
-}
 # Paths below tests/. The longest one that contains a file decides. There is no default, so no suite grows unnoticed.
 SUITES = {
-    "core": ["papers", "repo/test_readme.py"],
+    "core": ["book/test_stored_outputs.py", "papers", "repo/test_readme.py"],
     "library": [
         "algorithms",
         "bits",
@@ -40,6 +32,25 @@ SUITES = {
     "site": ["book", "browser", "coursework/test_no_solutions_published.py"],
 }
 SUITE_OF = {place: suite for suite, places in SUITES.items() for place in places}
+# The part of the other suites that `.ci/run` never leaves out. To keep its time, a new entry replaces an old one.
+ESSENTIAL = [
+    "book/test_lessons.py",
+    "book/test_notebooks.py",
+    "browser/test_pages.py",
+    "comparison/test_compare.py",
+    "compat",
+    "compression/test_transform.py",
+    "coursework/test_no_solutions_published.py",
+    "grading/test_gradebook.py",
+    "repo/test_packaging.py",
+    "torch/test_hook.py",
+    "torch/test_rounds.py",
+]
+
+
+def is_essential(path: PurePath) -> bool:
+    """Return whether `make test-essential` runs a file, given by its path below tests/."""
+    return any(path.is_relative_to(place) for place in ESSENTIAL)
 
 
 def find_suite(path: PurePath) -> str | None:
