@@ -1,5 +1,4 @@
-# The book on Read the Docs. Every build runs every chapter; CONTRIBUTING.md has the time that this takes.
-# The free plan stops a build after 15 minutes: ask their support for more time, or publish on GitHub Pages.
+# The book on Read the Docs. The build executes no chapter, so it should fit the 15 minutes of the free plan.
 version: 2
 
 build:

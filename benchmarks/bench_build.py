@@ -47,10 +47,10 @@ class Cost(NamedTuple):
 
 def cost(path: Path) -> Cost:
     """Execute a chapter, with a cell before the first and one after the last that watch numba."""
-    import kept
+    import frozen
     import running
 
-    notebook = kept.read(path)
+    notebook = frozen.read(path)
     notebook.cells = [nbformat.v4.new_code_cell(WATCH), *notebook.cells, nbformat.v4.new_code_cell(REPORT)]
     processor = running.run(notebook, path.parent)
     names, seconds = json.loads(notebook.cells[-1].outputs[0].text)

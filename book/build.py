@@ -1,7 +1,7 @@
 """Build the book: ``python book/build.py``, or some of its chapters alone: ``python book/build.py book/differential/lattices.ipynb``.
 
-A chapter is executed when its code, or code of dqlab that it reaches, has changed; pages are written when anything that
-they show has. Where nothing has changed this ends at once. Warnings are errors.
+Pages show the outputs that `make freeze` has stored. A chapter is executed only if its code has changed since then, and a
+page is written only if something that it shows has. Warnings are errors.
 """
 
 from __future__ import annotations
@@ -12,9 +12,8 @@ import hashlib
 import json
 import os
 import shutil
-import subprocess
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from difflib import get_close_matches
 from pathlib import Path
 
@@ -24,12 +23,13 @@ sys.path[:0] = [str(ROOT), str(ROOT / "book" / "_ext")]
 import pyodide_files  # noqa: E402
 import rescue  # noqa: E402
 
+from dqlab._book.outputs import EXECUTED, STORED  # noqa: E402
+
 OUT = ROOT / "_build"
 PAGE = OUT / "html" / "index.html"
 STAMP = OUT / "book.digest"
 READ = OUT / ".doctrees"  # what Sphinx has read for the finished pages
-SOURCES = ["_config.yml", "_toc.yml", "requirements.lock", "book", "dqlab"]
-FIRST = 4  # chapters that get pages while a first build executes the others
+SOURCES = ["_config.yml", "_toc.yml", "requirements.lock", "book", "dqlab", EXECUTED]
 ALLOCATIONS_PER_COLLECTION = 200_000  # at Python's default the garbage collector walks Sphinx's trees again and again
 HOW_TO_NAME = "Name one by its path, such as book/differential/lattices.ipynb."
 
@@ -47,7 +47,7 @@ def sources() -> Iterator[Path]:
 def digest() -> str:
     """A digest of all that the pages depend on."""
     total = hashlib.blake2b(digest_size=16)
-    total.update(f"{sys.version_info[:2]} {os.environ.get('DQLAB_DATA') is not None}".encode())
+    total.update(str(sys.version_info[:2]).encode())
     total.update(os.environ.get("DQLAB_PAGES_BRANCH", "").encode())  # the launch buttons depend on it
     total.update(b"run" if pyodide_files.obtain_archives() else b"")  # a book without Run buttons is not final
     for file in sources():
@@ -57,12 +57,12 @@ def digest() -> str:
 
 def chapters() -> list[Path]:
     """The pages that are executed, in the order of the book."""
-    import kept
+    import frozen
     import yaml
 
     toc = yaml.safe_load((ROOT / "_toc.yml").read_text(encoding="utf-8"))
     pages = [ROOT / f"{chapter['file']}.ipynb" for part in toc["parts"] for chapter in part["chapters"]]
-    return [page for page in pages if page.is_file() and kept.is_chapter(page)]
+    return [page for page in pages if page.is_file() and frozen.is_chapter(page)]
 
 
 def chosen(names: list[str]) -> list[Path]:
@@ -100,37 +100,36 @@ def write(out: Path, toc: Path = ROOT / "_toc.yml", draft: bool = False, fresh: 
     return result == 0
 
 
-def execute(paths: list[Path], after_each: Callable[[], None] = lambda: None) -> list[str]:
-    """Execute those chapters whose outputs are not there yet, and name the ones that failed."""
+def execute(paths: list[Path], folder: str = EXECUTED) -> list[str]:
+    """Execute chapters, write their outputs into `folder`, and name the ones that failed."""
+    import frozen
     import joblib
-    import kept
     import running
 
-    missing = [path for path in paths if not kept.find(path)]
-    if not missing:
-        return []
-    print(f"Chapters to execute: {len(missing)} of {len(paths)}, on {joblib.cpu_count()} cores.", flush=True)
-    return [kept.name(ran.path) for ran in running.side_by_side(missing, after_each) if ran.problem]
+    if paths:
+        print(f"Chapters to execute: {len(paths)}, on {joblib.cpu_count()} cores.", flush=True)
+    return [frozen.name(ran.path) for ran in running.side_by_side(paths, folder) if ran.problem]
 
 
-class Preview:
-    """Pages of the first chapters, written once, as soon as those have run. A draft of the whole book would cost a minute."""
+def list_changed(paths: list[Path]) -> list[Path]:
+    """List the chapters whose present code has no outputs, and say how many use stored ones."""
+    import frozen
 
-    def __init__(self, paths: list[Path]) -> None:
-        self.paths = paths
-        self.process: subprocess.Popen[bytes] | None = None
+    found = {path: frozen.find(path) for path in paths}
+    stored = sum(file == frozen.locate(path) for path, file in found.items())
+    if stored:
+        print(f"Using the stored outputs of {stored} of {len(paths)} chapters. EXECUTE=1 executes them.", flush=True)
+    return [path for path, file in found.items() if file is None]
 
-    def start_when_ready(self) -> None:
-        import kept
 
-        if self.process is None and all(kept.find(path) for path in self.paths):
-            print("The first chapters have run. Their pages come first; the other chapters keep running.", flush=True)
-            self.process = subprocess.Popen([sys.executable, __file__, *map(str, self.paths)])
-
-    def stop(self) -> None:
-        if self.process:
-            self.process.terminate()
-            self.process.wait()
+def freeze(paths: list[Path]) -> None:
+    """Execute chapters and store their outputs. Delete those of notebooks that no longer exist."""
+    for file in (ROOT / STORED).rglob("*.json"):
+        if not (ROOT / "book" / file.relative_to(ROOT / STORED)).with_suffix(".ipynb").exists():
+            file.unlink()
+    if failed := execute(paths, STORED):
+        sys.exit(f"These chapters failed, and their stored outputs are unchanged: {', '.join(failed)}")
+    print(f"The outputs are in {STORED}. Commit them with the chapters.")
 
 
 def write_draft() -> None:
@@ -139,10 +138,10 @@ def write_draft() -> None:
         print(f"What is done can be read: open {PAGE.relative_to(ROOT)} in a browser.", flush=True)
 
 
-def build_some(paths: list[Path]) -> None:
-    """Execute chapters and write their pages, and no others."""
+def build_some(paths: list[Path], execute_all: bool) -> None:
+    """Write the pages of these chapters, and no others."""
     out = OUT / "alone"
-    failed = execute(paths)
+    failed = execute(paths if execute_all else list_changed(paths))
     first, *others = (path.relative_to(ROOT).with_suffix("").as_posix() for path in paths)
     more = {"format": "jb-book", "chapters": [{"file": other} for other in others]} if others else {}
     out.mkdir(parents=True, exist_ok=True)
@@ -155,17 +154,13 @@ def build_some(paths: list[Path]) -> None:
         sys.exit("Without results: " + ", ".join(failed))
 
 
-def build_all(fresh: bool) -> None:
+def build_all(fresh: bool, execute_all: bool) -> None:
     """Execute what has to be executed, and write every page that is not as it should be."""
     STAMP.unlink(missing_ok=True)
-    now, first = digest(), not READ.exists()  # the pages of a finished book stay until there are better ones
-    preview = Preview(chapters()[:FIRST])
-    try:
-        failed = execute(chapters(), after_each=preview.start_when_ready if first else lambda: None)
-    finally:
-        preview.stop()
+    failed = execute(chapters() if execute_all else list_changed(chapters()))
+    now = digest()
     if failed:
-        if first:
+        if not READ.exists():  # the pages of a finished book stay until there are better ones
             write_draft()
         sys.exit(f"The book is not finished: {', '.join(failed)} failed, as said above. What succeeded is kept.")
     shutil.rmtree(OUT / ".draft", ignore_errors=True)
@@ -180,17 +175,22 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("chapters", nargs="*", help="build these chapters alone, as pages in _build/alone")
     parser.add_argument("--all", action="store_true", help="write every page again")
+    parser.add_argument("--execute", action="store_true", help="execute the chapters even if they have stored outputs")
+    parser.add_argument("--freeze", action="store_true", help=f"execute them, update {STORED}, and write no page")
     parser.add_argument("--draft", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.draft:
         write_draft()
+    elif options.freeze:
+        freeze(chosen(options.chapters) or chapters())
     elif options.chapters:
-        build_some(chosen(options.chapters))
+        build_some(chosen(options.chapters), options.execute)
     else:
         rescue.rescue_work(ROOT)
-        if options.all or not PAGE.exists() or not STAMP.exists() or STAMP.read_text() != digest():
+        is_current = PAGE.exists() and STAMP.exists() and STAMP.read_text() == digest()
+        if options.all or options.execute or not is_current:
             with rescue.record_afterwards(ROOT):
-                build_all(options.all)
+                build_all(options.all, options.execute)
         else:
             print("The book is up to date.")
         print(f"Open {PAGE.relative_to(ROOT)} in a browser (or run: make serve)")

@@ -1,7 +1,7 @@
 """Fill `notebooks/`, the folder that `make lab` opens: ``python book/workspace.py``.
 
 The folder is the user's. A file there is updated only while it is exactly as this script wrote it, and none is deleted.
-`--into FOLDER` fills another folder from the sources alone, so that it can be committed and published.
+`--into FOLDER` fills another folder, so that it can be committed and published.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 import argparse
 import hashlib
 import json
-import re
+import subprocess
 import sys
 from pathlib import Path
 
@@ -18,17 +18,14 @@ import yaml
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT / "book" / "_ext"), str(ROOT)]
 
-from rescue import SOURCES, WORKSPACE, hash_file, read_manifest, rescue_work  # noqa: E402
+from rescue import WORKSPACE, hash_file, read_manifest, rescue_work  # noqa: E402
 
 from dqlab._book.contents import CONTENTS, format_contents  # noqa: E402
 from dqlab._book.copies import Copy  # noqa: E402
-from dqlab._book.markdown import LINK  # noqa: E402
-from dqlab._book.sources import VALUES, Sources  # noqa: E402
+from dqlab._book.sources import Sources  # noqa: E402
 
 MANIFEST = ".manifest.json"
 PATTERNS = ["*.md", "*/*.md", "*/*.ipynb", "coursework/my_quantizer.py"]  # not the masters, which are one level deeper
-EDITION = '"id": "dqlab"'  # the cell that only a reader's edition has (_ext/edition.py)
-PAGE = re.compile(r"(?:\.\./){3}book/([\w/-]+)\.html(?:#(.*))?")
 ERRATUM = """\
 ## {id}. {title}
 
@@ -48,32 +45,13 @@ def list_files(root: Path) -> list[str]:
     return sorted(name.as_posix() for name in names if not name.parts[0].startswith((".", "_")))
 
 
-def redirect_links(copy: Copy, text: str) -> str:
-    """Point an edition's links to the neighbouring files, because JupyterLab shows built pages without style."""
-
-    def redirect(link: re.Match[str]) -> str:
-        page = PAGE.fullmatch(link[2])
-        if not page:
-            return link[0]
-        notebook = f"{page[1]}.ipynb"
-        label = "" if (page[2] or "").startswith("equation-") else page[2]  # an equation has no cell of its own
-        return copy.link_to(link[1], notebook if notebook in copy.files else f"{page[1]}.md", label)
-
-    return LINK.sub(redirect, text)
-
-
 def format_errata(root: Path) -> str:
     """Return the entries of the page Errata as Markdown."""
     errata = yaml.safe_load((root / "book" / "errata.yml").read_text(encoding="utf-8"))
     return "\n".join(ERRATUM.format_map(entry | {"paper": entry["paper"].capitalize()}) for entry in errata)
 
 
-def read_current(root: Path, copy: Copy, outputs: bool) -> bytes:
-    """Return a chapter's edition if outputs are wanted and the book is built, or else the converted source."""
-    built = root / SOURCES / "book" / copy.name
-    if outputs and built.suffix == ".ipynb" and built.is_file() and EDITION in (text := built.read_text("utf-8")):
-        text = redirect_links(copy, text)
-        return copy.encode_chapter(json.loads(text)) if copy.name in copy.sources.chapters else text.encode()
+def convert_file(root: Path, copy: Copy) -> bytes:
     return copy.convert({"errata": format_errata(root)} if copy.name == "appendix/errata.md" else {})
 
 
@@ -89,7 +67,7 @@ def update_workspace(root: Path, into: Path | None = None) -> list[str]:
     """Add missing files and update unchanged ones. Return those that the user changed and the book has changed too."""
     folder, sources, files = into or root / WORKSPACE, Sources(root), list_files(root)
     written, outdated = read_manifest(folder / MANIFEST), []
-    contents = {name: read_current(root, Copy(sources, name, files), outputs=into is None) for name in files}
+    contents = {name: convert_file(root, Copy(sources, name, files)) for name in files}
     if sources.chapters:
         contents[CONTENTS] = format_contents(sources)
     for name, content in contents.items():
@@ -104,20 +82,6 @@ def update_workspace(root: Path, into: Path | None = None) -> list[str]:
     return outdated
 
 
-def store_values(root: Path) -> None:
-    """Store the values that the executed chapters glue into their text, for copies made without a build."""
-    import edition_outputs
-    import kept
-
-    values = {}
-    for name in Sources(root).chapters:
-        path = root / "book" / name
-        if not (executed := kept.find(path)):
-            sys.exit(f"book/{name} has not been executed. Run make book first.")
-        values[name] = edition_outputs.glued(kept.load(path, executed))
-    write_atomically(root / VALUES, (json.dumps(values, indent=1, ensure_ascii=False) + "\n").encode())
-
-
 def fill_workspace() -> None:
     """Fill `notebooks/`, and tell the user what it holds."""
     rescue_work(ROOT)
@@ -125,8 +89,6 @@ def fill_workspace() -> None:
         print(f"Kept your {WORKSPACE}/{name}. To get the book's current version, rename yours and run make lab again.")
     print(f"Your notebooks are in {WORKSPACE}/. No make command deletes or overwrites what you save there.")
     print(f"Open {CONTENTS} first: it lists the chapters in order.")
-    if not (ROOT / SOURCES).is_dir():
-        print("The book is not built, so a chapter shows its figures and tables when you run its cells.")
 
 
 def fill_folder(folder: Path) -> None:
@@ -141,12 +103,12 @@ def fill_folder(folder: Path) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description="Write the chapters and assignments, to open in JupyterLab.")
     choice = parser.add_mutually_exclusive_group()
-    choice.add_argument("--into", type=Path, metavar="FOLDER", help=f"write there, without outputs, not to {WORKSPACE}")
-    choice.add_argument("--store-values", action="store_true", help=f"update {VALUES} from the executed chapters")
+    choice.add_argument("--into", type=Path, metavar="FOLDER", help=f"write there, not to {WORKSPACE}")
+    choice.add_argument("--store-values", action="store_true", help="the same as make freeze")
     arguments = parser.parse_args()
     try:
         if arguments.store_values:
-            store_values(ROOT)
+            sys.exit(subprocess.call([sys.executable, ROOT / "book" / "build.py", "--freeze"]))
         elif arguments.into:
             fill_folder(arguments.into)
         else:

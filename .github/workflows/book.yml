@@ -30,11 +30,9 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
-      - uses: actions/cache@v5 # executed chapters, compiled kernels and Pyodide
+      - uses: actions/cache@v5 # Pyodide and the editor
         with:
-          path: |
-            _build/executed
-            ~/.cache/dqlab
+          path: ~/.cache/dqlab
           key: book-${{ github.sha }}
           restore-keys: book-
       - run: make site # it gets Pyodide with the npm that the runner has

@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 import ast
+import json
 import re
 from pathlib import Path
 
-import kept
+import frozen
 import names
 from docutils import nodes
 from nbformat import NotebookNode
 from sphinx.application import Sphinx
 
-import dqlab
-
-SHOWN = ("numpy", "numba", "scipy")
 SUBJECTS = {"quantizers", "lattices", "problems", "algorithms", "networks", "clock", "theory"}
 MOST = 12  # links: what comes first in a chapter is what it is about
 
@@ -36,14 +34,11 @@ def seeds(notebook: NotebookNode) -> list[int]:
     return sorted(found)
 
 
-def made_by(file: Path) -> str:
-    """What made the outputs that this file keeps."""
-    executed, versions = kept.read(file), kept.packages()
-    python = executed.metadata.get("language_info", {}).get("version", "")
-    parts = [f"dqlab {dqlab.__version__}", f"Python {python}", *(f"{name} {versions[name]}" for name in SHOWN)]
-    machine = executed.metadata.get("machine", "")
-    drawn = ", ".join(map(str, seeds(executed)))
-    return ", ".join(parts) + (f"; {machine}" if machine else "") + (f"; seeds: {drawn}" if drawn else "")
+def made_by(chapter: Path, outputs: Path) -> str:
+    """The versions and seeds that made a chapter's outputs."""
+    versions = json.loads(outputs.read_bytes())["versions"]
+    drawn = ", ".join(map(str, seeds(frozen.read(chapter))))
+    return f"{versions}; seeds: {drawn}" if drawn else versions
 
 
 def functions(path: Path, docname: str) -> nodes.paragraph:
@@ -62,10 +57,11 @@ def add_end(app: Sphinx, doctree: nodes.document) -> None:
     outputs = Path(app.env.metadata[app.env.docname].get("outputs", ""))
     page = next(iter(doctree.findall(nodes.section)), None)
     if page is not None and outputs.is_file():
-        page += functions(Path(app.env.doc2path(app.env.docname)), app.env.docname)
+        chapter = Path(app.env.doc2path(app.env.docname))
+        page += functions(chapter, app.env.docname)
         for topic in names.list_topics():  # an entry may move to another page
             app.env.note_dependency(str(topic))
-        page += nodes.paragraph("", f"Made with {made_by(outputs)}.", classes=["dq-made"])
+        page += nodes.paragraph("", f"Made with {made_by(chapter, outputs)}.", classes=["dq-made"])
 
 
 def setup(app: Sphinx) -> None:

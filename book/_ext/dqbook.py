@@ -2,7 +2,6 @@
 
 import functools
 import os
-import re
 import shutil
 import zlib
 from importlib.util import find_spec
@@ -17,10 +16,10 @@ import coursework
 import edition
 import findable
 import front
+import frozen
 import house
 import icons
 import joblib
-import kept
 import launch
 import ledger
 import nbformat
@@ -35,19 +34,18 @@ import symbols
 from sphinx.util import logging
 
 LOGGER = logging.getLogger(__name__)
-SHEET = re.compile(r'<style data-sheet="[\w.-]+">.*?</style>', re.DOTALL)
-NOT_YET = ":::{attention}\nThis chapter has no results yet: they are still being computed, or its code has failed.\n:::"
+NOT_YET = ":::{attention}\nThis chapter has no results: its code has failed, or has not run.\n:::"
 
 # The parts of MathJax that a page, or its context menu, may ask for.
 MATHJAX = ["tex-mml-chtml.js", "input/tex/extensions", "output/chtml/fonts/woff-v2", "a11y", "sre"]
 
 
-find = functools.cache(kept.find)  # asked several times of every chapter
+find = functools.cache(frozen.find)  # asked several times of every chapter
 
 
 def execute_missing(app, env, docnames):
     """Execute what has no outputs yet, where Jupyter Book was started by itself; `build.py` has done so before."""
-    missing = [path for path in map(Path, map(env.doc2path, docnames)) if kept.is_chapter(path) and not find(path)]
+    missing = [path for path in map(Path, map(env.doc2path, docnames)) if frozen.is_chapter(path) and not find(path)]
     if missing and not app.config.dqbook_draft:
         running.side_by_side(missing)
         find.cache_clear()
@@ -56,16 +54,16 @@ def execute_missing(app, env, docnames):
 def put_outputs(app, docname, source):
     """Read a chapter as it was executed."""
     path = Path(app.env.doc2path(docname))
-    if not kept.is_chapter(path):
+    if not frozen.is_chapter(path):
         return
     if file := find(path):
-        notebook = kept.load(path, file)
+        notebook = frozen.load(path, file)
+        app.env.note_dependency(str(file))
     else:
         LOGGER.warning("this chapter has no outputs: it failed, or was not executed", location=docname)
-        notebook = kept.read(path)
+        notebook = frozen.read(path)
         notebook.cells.insert(1, nbformat.v4.new_markdown_cell(NOT_YET))
     app.env.metadata[docname]["outputs"] = str(file)
-    drop_sheets(notebook)
     source[0] = nbformat.writes(notebook)
 
 
@@ -73,13 +71,6 @@ def with_other_outputs(app, env, added, changed, removed):
     """The chapters whose files are as they were and whose outputs are not: they are read again."""
     before = {name: env.metadata[name].get("outputs") for name in env.found_docs - added - changed}
     return [name for name, outputs in before.items() if outputs and outputs != str(find(Path(env.doc2path(name))))]
-
-
-def drop_sheets(notebook):
-    """Leave out the style sheets that outputs carry for other places: the book's pages load them as they are today."""
-    for output in (output for cell in notebook.cells for output in cell.get("outputs", [])):
-        if "text/html" in output.get("data", {}):
-            output.data["text/html"] = SHEET.sub("", output.data["text/html"])
 
 
 def add_slides(app, config):

@@ -1,15 +1,14 @@
 """A reader's edition of every chapter: the notebook behind a page's download button, which reads like the page.
 
 It holds the outputs of the build, numbers and references in the text (`edition_text.py`), figures that need neither a kernel nor
-trust (`edition_outputs.py`), and folded code where the page folds it. It lies where Sphinx puts a page's source.
+trust (`dqlab/_book/still.py`), and folded code where the page folds it. It lies where Sphinx puts a page's source.
 """
 
 from __future__ import annotations
 
 from pathlib import Path
 
-import edition_outputs
-import kept
+import frozen
 import nbformat
 from edition_text import Page
 from nbformat import NotebookNode
@@ -18,9 +17,11 @@ from sphinx.util import logging
 
 from dqlab._book import markdown
 from dqlab._book.notebook import MARK, convert_chapter
+from dqlab._book.outputs import map_outputs, read_values
+from dqlab._book.still import add_outputs
 
 LOGGER = logging.getLogger(__name__)
-PARTS = [Path(__file__).with_name(f"edition{part}.py") for part in ("", "_text", "_outputs")]
+PARTS = [Path(__file__).with_name(f"edition{part}.py") for part in ("", "_text")]
 PARTS += Path(markdown.__file__).parent.glob("*.py")
 
 NOTE = """*This notebook shows [the chapter]({page}) as it was built, figures included. The numbers in its text are the build's: \
@@ -36,12 +37,12 @@ def write_editions(app: Sphinx, exception: Exception | None) -> None:
     for name in sorted(app.env.found_docs):
         source, outputs = Path(app.env.doc2path(name)), Path(app.env.metadata[name].get("outputs", ""))
         page, target = (Path(app.outdir) / place for place in (f"{name}.html", f"_sources/{name}.ipynb"))
-        if not kept.is_chapter(source) or not outputs.is_file() or not page.is_file() or is_fresh(target, page):
+        if not frozen.is_chapter(source) or not outputs.is_file() or not page.is_file() or is_fresh(target, page):
             continue
         try:
-            executed = kept.load(source, outputs)
-            text = Page(page.read_text(encoding="utf-8"), name, macros, edition_outputs.glued(executed))
-            notebook = make(executed, text)
+            chapter = frozen.read(source)
+            values = read_values(outputs, "\n".join(cell.source for cell in chapter.cells))
+            notebook = make(chapter, Page(page.read_text(encoding="utf-8"), name, macros, values), outputs)
         except Exception as error:  # the page is good without it, and tests/book/test_edition.py tells
             LOGGER.info("no reader's edition: %r", error, location=name)
         else:
@@ -57,20 +58,11 @@ def is_fresh(target: Path, page: Path) -> bool:
     return target.stat().st_mtime >= max(file.stat().st_mtime for file in [page, *PARTS])
 
 
-def make(notebook: NotebookNode, page: Page) -> NotebookNode:
-    """The edition of an executed chapter, given its page."""
-    edition = nbformat.from_dict(convert_chapter(notebook, page, NOTE.format(page=page.link(""))))
-    executed = {cell.id: cell.get("outputs", []) for cell in notebook.cells}
-    asked = False  # a prediction waits for its result
-    for cell in edition.cells:
-        if cell.cell_type == "markdown":
-            asked = False
-            continue
-        cell.outputs, question = edition_outputs.still(executed.get(cell.id, []))
-        if asked and cell.outputs and not question:
-            cell.outputs = [edition_outputs.WAITS]
-        asked = asked or question
-    return edition
+def make(notebook: NotebookNode, page: Page, outputs: Path) -> NotebookNode:
+    """The edition of a chapter, given its page and the file with its outputs."""
+    edition = convert_chapter(notebook, page, NOTE.format(page=page.link("")))
+    add_outputs(edition, map_outputs(notebook, outputs))
+    return nbformat.from_dict(edition)
 
 
 def setup(app: Sphinx) -> None:

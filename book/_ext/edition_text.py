@@ -25,7 +25,7 @@ class Page(Converter):
     macros : mapping
         The TeX commands that the book defines, as MathJax's configuration has them.
     values : mapping
-        The glued values, as `edition_outputs.glued` returns them.
+        The glued values, as `dqlab._book.outputs.read_values` returns them.
     """
 
     def __init__(self, html: str, name: str, macros: Mapping[str, Any], values: Mapping[str, str]) -> None:

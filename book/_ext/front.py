@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 from html import escape, unescape
+from pathlib import Path
 from typing import Any
 
+import uncompiled
 from docutils import nodes
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
@@ -15,9 +17,8 @@ class FrontControl(SphinxDirective):
     """``{front-control}``: the control of `front_control`."""
 
     def run(self) -> list[nodes.Node]:
-        from front_control import build_control
-
-        return [nodes.raw("", build_control().html, format="html")]
+        control = uncompiled.printed_by(str(Path(__file__).with_name("front_control.py")))
+        return [nodes.raw("", control, format="html")]
 
 
 class FrontMechanism(SphinxDirective):

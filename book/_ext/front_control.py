@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 
 import numpy as np
@@ -83,3 +84,7 @@ def draw_mechanism() -> dq.figures.Picture:
         caption="The worker descends, and the server follows. Each bit says which half of a window contains the worker; "
         "the server moves to the middle of that half. The windows shrink, so one bit per step is enough.",
     )
+
+
+if __name__ == "__main__":
+    print(json.dumps(build_control().html))

@@ -5,21 +5,23 @@ from __future__ import annotations
 import os
 import re
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from itertools import zip_longest
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
+import frozen
 import joblib
-import kept
 import psutil
 import zmq
 from jupyter_client.manager import AsyncKernelManager
 from nbclient import NotebookClient
 from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernelError
 from nbformat import NotebookNode
+
+from dqlab._book.outputs import EXECUTED
 
 TIMEOUT = 600  # seconds for one cell; a busy machine is slow, and not wrong
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
@@ -65,20 +67,21 @@ def run(notebook: NotebookNode, folder: Path) -> float:
 
 def environment() -> dict[str, str]:
     """What a chapter's kernel finds: this checkout's library, and the word that a book is being built."""
-    path = os.pathsep.join([str(kept.ROOT), *filter(None, [os.environ.get("PYTHONPATH")])])
+    path = os.pathsep.join([str(frozen.ROOT), *filter(None, [os.environ.get("PYTHONPATH")])])
     switches = dict.fromkeys(["DQLAB_BOOK", "DQLAB_OFFLINE", "PYDEVD_DISABLE_FILE_VALIDATION"], "1")
     return {**os.environ, "PYTHONPATH": path, **switches}
 
 
-def execute(path: Path) -> Ran:
-    """Execute a chapter and keep its outputs."""
-    notebook, start, processor, problem = kept.read(path), time.monotonic(), 0.0, ""
+def execute(path: Path, folder: str) -> Ran:
+    """Execute a chapter and write its outputs into `folder`."""
+    notebook, start, processor, problem = frozen.read(path), time.monotonic(), 0.0, ""
     try:
         processor = run(notebook, path.parent)
+        frozen.save(path, notebook, folder)
     except (CellExecutionError, CellTimeoutError, DeadKernelError) as error:
         problem = explained(notebook, error)
-    else:
-        kept.save(path, notebook)
+    except frozen.MissingData as error:
+        problem = str(error)
     return Ran(path, time.monotonic() - start, processor, problem)
 
 
@@ -101,16 +104,15 @@ def apart(paths: Sequence[Path]) -> list[Path]:
     return [path for pair in zip_longest(paths[:half], paths[half:]) for path in pair if path]
 
 
-def side_by_side(paths: Sequence[Path], after_each: Callable[[], None] = lambda: None) -> list[Ran]:
+def side_by_side(paths: Sequence[Path], folder: str = EXECUTED) -> list[Ran]:
     """Execute chapters on all cores and say, as each ends, how many are left. One that fails does not stop the others."""
     done: list[Ran] = []
     start = time.monotonic()
     with ThreadPoolExecutor(joblib.cpu_count()) as pool:  # unlike os.cpu_count, it respects a container's quota
         try:
-            for future in as_completed([pool.submit(execute, path) for path in apart(paths)]):
+            for future in as_completed([pool.submit(execute, path, folder) for path in apart(paths)]):
                 done.append(future.result())
                 print(line(done, len(paths), time.monotonic() - start), flush=True)
-                after_each()
         except BaseException:  # somebody wants to stop: the kernels would go on
             pool.shutdown(wait=False, cancel_futures=True)
             for kernel in psutil.Process().children():
@@ -122,13 +124,13 @@ def side_by_side(paths: Sequence[Path], after_each: Callable[[], None] = lambda:
 def line(done: Sequence[Ran], of: int, elapsed: float) -> str:
     """What there is to say when a chapter has ended."""
     last, left = done[-1], of - len(done)
-    ended = f"{kept.name(last.path):<42}{last.seconds:5.0f} s ({last.processor:.0f} s of processor time)"
+    ended = f"{frozen.name(last.path):<48}{last.seconds:5.0f} s ({last.processor:.0f} s of processor time)"
     rest = f"{left} left, about {wait(elapsed / len(done) * left)}" if left else "the last one"
     if not last.problem:
         return f"{ended}; {rest}"
-    file = last.path.relative_to(kept.ROOT)
-    way_on = f"Mend it, then build this chapter alone: make book ONLY={file}"
-    return f"{kept.name(last.path)} FAILED; {rest}\n{last.problem}\n{way_on}"
+    file = last.path.relative_to(frozen.ROOT)
+    way_on = f"Fix it, then build this chapter alone: make book ONLY={file}"
+    return f"{frozen.name(last.path)} FAILED; {rest}\n{last.problem}\n{way_on}"
 
 
 def wait(seconds: float) -> str:

@@ -11,7 +11,9 @@ from .anchors import add_anchors
 from .bibliography import format_authors, format_bibliography
 from .markdown import Converter
 from .notebook import LABEL_ID, Json, convert_chapter
+from .outputs import map_outputs
 from .sources import Sources
+from .still import add_outputs
 
 BIBLIOGRAPHY, GLOSSARY = "appendix/bibliography.md", "appendix/glossary.md"
 MACROS = {  # those of _config.yml, which an installed package does not have
@@ -21,7 +23,7 @@ MACROS = {  # those of _config.yml, which an installed package does not have
     "inner": [r"\left\langle #1, #2 \right\rangle", 2],
 }
 NOTE = (
-    "*Run the cells in order to see the figures and tables. "
+    "*Run the cells in order to use the controls, and to compute the figures and tables anew. "
     "The numbers in the text come from a stored run, and do not change when you run a cell.*"
 )
 GENERATED = re.compile(r"^```\{([\w-]+)\}[^\n]*\n(.*?)^```[ \t]*$", re.DOTALL | re.MULTILINE)
@@ -32,22 +34,25 @@ class Copy(Converter):
     """The copy of the file `name`, in a folder that holds `files`. A link to any other file becomes plain text."""
 
     def __init__(self, sources: Sources, name: str, files: Collection[str]) -> None:
-        super().__init__(MACROS, sources.values.get(name, {}))
+        super().__init__(MACROS, sources.read_values(name))
         self.sources, self.name, self.files = sources, name, files
 
     def convert(self, generated: Mapping[str, str] | None = None) -> bytes:
         """Return the file's content. `generated` has the Markdown for directives that need other packages."""
         content = (self.sources.folder / self.name).read_bytes()
         if self.name in self.sources.chapters:
-            return self.encode_chapter(convert_chapter(json.loads(content), self, NOTE))
+            return self.encode_chapter(json.loads(content))
         if self.name.endswith(".md"):
             return self.convert_page(content.decode().replace("\r\n", "\n"), generated or {}).encode()
         if self.name.endswith(".ipynb") and re.search(rb"\}`|\[\]\(", content):
             return self.convert_assignment(content)
         return content
 
-    def encode_chapter(self, notebook: Json) -> bytes:
-        """Serialise a converted chapter, with its number and an anchor for every label that is linked to."""
+    def encode_chapter(self, source: Json) -> bytes:
+        """Convert a chapter, with its outputs, its number and an anchor for every label that is linked to."""
+        notebook = convert_chapter(source, self, NOTE)
+        if file := self.sources.find_outputs(self.name):
+            add_outputs(notebook, map_outputs(source, file))
         number = self.sources.chapters.index(self.name) + 1
         first = notebook["cells"][0]
         first["source"] = re.sub(r"^# ", f"# {number}. ", "".join(first["source"]), count=1, flags=re.MULTILINE)

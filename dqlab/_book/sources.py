@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from .bibliography import parse_entries
+from .outputs import find_outputs, locate_outputs, read_values
 
-VALUES = "book/values.json"
 HEADING = re.compile(r"^#+ (.*)", re.MULTILINE)
 TOC_LINE = re.compile(r"^[ -]*(caption|numbered|file): *(\S+)", re.MULTILINE)
 STATEMENT = re.compile(r"^ *:{3,}\{(?:prf:(?!proof)(\w+)|(exercise))\}.*\n((?: *:[\w-]+:.*\n)*)", re.MULTILINE)
@@ -35,7 +35,6 @@ class Sources:
         self.folder = root / "book"
         self.chapters = list(list_chapters((root / "_toc.yml").read_text(encoding="utf-8")))
         self.entries = parse_entries((self.folder / "references.bib").read_text(encoding="utf-8"))
-        self.values: dict[str, dict[str, str]] = json.loads((root / VALUES).read_text(encoding="utf-8"))
         self.targets: dict[str, Target] = {}
         pages = sorted(path.relative_to(self.folder).as_posix() for path in self.folder.glob("*/*.md"))
         for number, name in enumerate([*self.chapters, *pages], 1):
@@ -56,6 +55,17 @@ class Sources:
             return text
         cells = json.loads(text)["cells"]
         return "\n\n".join("".join(cell["source"]) for cell in cells if cell["cell_type"] == "markdown")
+
+    def find_outputs(self, name: str) -> Path | None:
+        """Return the file with the outputs of a chapter's present code."""
+        return find_outputs(self.folder.parent, name)
+
+    def read_values(self, name: str) -> dict[str, str]:
+        """Return the values glued into a chapter's text. If its code has changed, they are the last stored ones."""
+        if name not in self.chapters:
+            return {}
+        file = self.find_outputs(name) or locate_outputs(self.folder.parent, name)
+        return read_values(file, self.read_text(name))
 
     def read_title(self, name: str) -> str:
         """Return the first heading of a page or a notebook, or else its name."""

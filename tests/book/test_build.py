@@ -1,4 +1,4 @@
-"""The build: a chapter runs again when its code, or code that it reaches, has changed, and nothing is built twice."""
+"""The build: a chapter runs again when its code has changed, and nothing is built twice."""
 
 import importlib.util
 import inspect
@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import api
 import dqbook
-import kept
+import frozen
 import ledger
 import names
 import nbformat
@@ -16,7 +16,7 @@ import pytest
 import running
 
 from dqlab import quantizers
-from dqlab._provenance import sources
+from dqlab._book.outputs import EXECUTED, STORED
 from dqlab.explore import _pages, explore
 from tests.conftest import ROOT
 
@@ -36,18 +36,15 @@ def house(tmp_path, monkeypatch, build):
     for name, text in {
         "dqlab/__init__.py": "",
         "dqlab/used.py": '"""Used."""\n\none = 1\n',
-        "dqlab/other.py": "two = 2\n",
         "book/intro.md": "# Hello\n",
         "_toc.yml": "root: book/intro\nparts: [{chapters: [{file: book/part/one}, {file: book/part/two}]}]\n",
     }.items():
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(text)
-    monkeypatch.setattr(kept, "ROOT", tmp_path)
+    monkeypatch.setattr(frozen, "ROOT", tmp_path)
     monkeypatch.setattr(build, "ROOT", tmp_path)
     for constant in ("OUT", "PAGE", "STAMP", "READ"):
         monkeypatch.setattr(build, constant, tmp_path / getattr(build, constant).relative_to(ROOT))
-    monkeypatch.setattr(sources, "_HERE", tmp_path / "dqlab")
-    monkeypatch.setattr(kept, "digest_library", kept.digest_library.__wrapped__)  # each call stands for a new build
     return tmp_path
 
 
@@ -60,26 +57,62 @@ def write_chapter(house, name, *cells, text="Words."):
     return path
 
 
-def test_a_chapter_runs_again_exactly_when_code_that_it_reaches_has_changed(house):
+def save_output(path, text, folder=STORED):
+    executed = frozen.read(path)
+    executed.cells[-1].outputs = [nbformat.v4.new_output("stream", text=text)]
+    frozen.save(path, executed, folder)
+
+
+def load_output(path):
+    return frozen.load(path, frozen.find(path)).cells[-1].outputs[0].text
+
+
+def test_a_chapter_runs_again_exactly_when_its_code_has_changed(house, build, capsys):
     path = write_chapter(house, "part/one", "from dqlab import used", "used.one")
-    assert kept.find(path) is None
-    executed = kept.read(path)
-    executed.cells[2].outputs = [nbformat.v4.new_output("stream", text="1")]
-    kept.save(path, executed)
+    assert build.list_changed([path]) == [path]
+    save_output(path, "1")
 
     write_chapter(house, "part/one", "from dqlab import used", "used.one", text="Better words.")
-    (house / "dqlab" / "other.py").write_text("two = 3\n")
-    (house / "dqlab" / "look.css").write_text("body {}")
-    (house / "dqlab" / "used.py").write_text('"""Used, and explained."""\n\none = 1  # not 2\n')
-    found = kept.load(path, kept.find(path))
-    assert found.cells[2].outputs[0].text == "1" and "Better words." in found.cells[0].source
-
     (house / "dqlab" / "used.py").write_text("one = 2\n")
-    assert not kept.find(path)
-    (house / "dqlab" / "used.py").write_text("one = 1\n")
-    assert kept.find(path), "what was executed stays for the day when the edit is undone"
+    assert build.list_changed([path]) == []
+    assert "stored outputs of 1 of 1" in capsys.readouterr().out
+    assert load_output(path) == "1"
+
     write_chapter(house, "part/one", "from dqlab import used", "used.one + 1")
-    assert not kept.find(path)
+    assert build.list_changed([path]) == [path]
+
+
+def test_the_newer_of_stored_and_executed_outputs_is_shown_unless_it_is_damaged(house):
+    path = write_chapter(house, "part/one", "1")
+    for second, folder in enumerate([STORED, EXECUTED, STORED]):
+        save_output(path, folder, folder)
+        os.utime(frozen.locate(path, folder), (second, second))
+        assert load_output(path) == folder
+    frozen.locate(path).write_text("<<<<<<< HEAD")
+    assert load_output(path) == EXECUTED
+
+
+def test_timings_are_stored_anew_only_with_another_change(house, monkeypatch):
+    monkeypatch.setattr(frozen, "has_tag", lambda cell, tag: cell.source == tag)
+    path = write_chapter(house, "part/one", "timed")
+    save_output(path, "1 s")
+    save_output(path, "2 s")
+    assert load_output(path) == "1 s"
+    write_chapter(house, "part/one", "steps = 3", "timed")
+    save_output(path, "3 s")
+    assert load_output(path) == "3 s"
+
+
+def test_outputs_on_downloaded_data_survive_a_machine_without_them(house, monkeypatch):
+    path = write_chapter(house, "part/one", "load()")
+    save_output(path, "the table")
+    monkeypatch.setattr(frozen, "list_missing_data", lambda cell: ["ash331"] * ("load" in cell.source))
+    write_chapter(house, "part/one", "another = 1", "load()")
+    save_output(path, "not here")
+    assert load_output(path) == "the table"
+    write_chapter(house, "part/one", "load(2)")
+    with pytest.raises(frozen.MissingData, match=r"dq.data.load\('ash331'\)"):
+        save_output(path, "not here")
 
 
 def test_pages_take_the_look_of_controls_from_the_style_sheet(monkeypatch):
@@ -87,25 +120,11 @@ def test_pages_take_the_look_of_controls_from_the_style_sheet(monkeypatch):
     control = explore(lambda n: f"<p>{n}</p>", "The number that was chosen.", n=[1, 2])
     assert _pages.style() in control.html, "saved elsewhere, it brings its look along"
     output = nbformat.v4.new_output("display_data", data={"text/html": control.html})
-    cell = nbformat.v4.new_code_cell("explore(...)", outputs=[output])
-    dqbook.drop_sheets(nbformat.v4.new_notebook(cells=[cell]))
-    bare = cell.outputs[0].data["text/html"]
+    bare = frozen.clean_outputs([output])[0]["data"]["text/html"]
     assert (
         "<style" not in bare and bare.split(">")[0] == control.html.split(">")[0] and control.html.endswith(bare[-999:])
     )
     assert "explore.css" in (ROOT / "_config.yml").read_text()
-
-
-def test_only_the_last_states_of_a_chapter_are_kept_and_all_other_chapters(house):
-    other = write_chapter(house, "part/two", "2")
-    kept.save(other, kept.read(other))
-    for value in range(kept.STATES + 2):
-        path = write_chapter(house, "part/one", str(value))
-        kept.save(path, kept.read(path))
-        for file in kept.folder(path).iterdir():
-            os.utime(file, (file.stat().st_mtime - 10,) * 2)
-    assert len(list(kept.folder(path).iterdir())) == kept.STATES
-    assert kept.find(path) and kept.find(other)
 
 
 def test_chapters_run_side_by_side_and_one_that_fails_is_explained(house, capfd, monkeypatch):
@@ -114,12 +133,12 @@ def test_chapters_run_side_by_side_and_one_that_fails_is_explained(house, capfd,
     good = write_chapter(house, "part/one", "import os", show)
     wrong = write_chapter(house, "part/two", "x = 0", "# why\n1 / x", "print('never')")
     done = {ran.path: ran for ran in running.side_by_side([wrong, good])}
-    assert kept.load(good, kept.find(good)).cells[2].outputs[0].text == "2 1 1\n"
+    assert frozen.load(good, frozen.find(good)).cells[2].outputs[0].text == "2 1 1\n"
     assert done[good].processor > 0 and not done[good].problem
     assert not [
         child for child in psutil.Process().children(recursive=True) if "ipykernel" in " ".join(child.cmdline())
     ]
-    assert not kept.find(wrong)
+    assert not frozen.find(wrong)
 
     said, warned = capfd.readouterr()
     assert warned == ""
@@ -208,22 +227,6 @@ def test_a_build_rescues_edits_first_and_does_not_mistake_its_own_files_for_them
     build.main()
     saved = {path.read_text() for path in (house / "notebooks").iterdir()}
     assert saved == {"saved before the build", "saved while chapters run"} and built.read_text() == "built"
-
-
-def test_a_first_build_writes_the_first_chapters_once_as_soon_as_they_have_run(house, build, monkeypatch):
-    started = []
-    monkeypatch.setattr(build.subprocess, "Popen", lambda command: started.append(command) or "a process")
-    paths = [write_chapter(house, f"part/{name}", "1") for name in ("one", "two")]
-
-    preview = build.Preview(paths)
-    for path in paths:
-        preview.start_when_ready()
-        assert not started
-        kept.save(path, kept.read(path))
-    preview.start_when_ready()
-    preview.start_when_ready()
-    (command,) = started
-    assert build.chosen(command[2:]) == paths
 
 
 def test_chapters_are_chosen_by_path_from_anywhere(house, build, monkeypatch):

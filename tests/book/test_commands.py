@@ -1,4 +1,4 @@
-"""The printed commands that build, publish and open the book; tests/repo/test_commands.py checks that none is missing."""
+"""The printed commands that build, publish and open the book."""
 
 import json
 import os
@@ -24,7 +24,6 @@ def built(checkout):
 
 @runs("make book ONLY=book/differential/lattices.ipynb")
 def test_building_one_chapter(command, checkout):
-    checkout.copy_built("executed")
     page = re.search(r"Open (\S+) in a browser", checkout.run(command))[1]
     assert "Leech" in (checkout / page).read_text(encoding="utf8")
 

@@ -23,7 +23,6 @@ RAW = re.compile(r"\{[\w:-]+\}`|:::|```\{|^\([\w-]+\)=$|\[\]\(|\\(?:norm|inner|R
 ADDRESS = re.compile(r"\]\((?!\w+:|#)([^()\s]+)\)")
 WORKSPACE = [str(ROOT / "book" / "workspace.py"), "--into"]
 COMMANDS = {"workspace": WORKSPACE, "dqlab book": ["-c", "from dqlab.command import main; main()", "book"]}
-STORE = "run make book, then python book/workspace.py --store-values"
 
 
 def read_text(path):
@@ -51,7 +50,11 @@ def texts(folder):
 
 
 def test_no_role_directive_or_key_is_left(texts, sources):
-    keys = {*sources.targets, *sources.entries, *(key for values in sources.values.values() for key in values)}
+    keys = {
+        *sources.targets,
+        *sources.entries,
+        *(key for name in sources.chapters for key in sources.read_values(name)),
+    }
     keys = {key for key in keys if not key.isalpha()}  # "troubles" is also a word
     assert len(texts) > len(CHAPTERS) and "may-simq-theorem-4-1" in keys
     for path, text in texts.items():
@@ -89,6 +92,13 @@ def test_notebooks_are_valid_and_have_the_code_of_the_book(folder):
             assert cell.cell_type != "code" or code[cell.id].endswith(cell.source), path
 
 
+def test_every_chapter_opens_with_pictures_that_need_no_trust(folder, sources):
+    for name in sources.chapters:
+        shown = str([cell.get("outputs") for cell in json.loads((folder / name).read_bytes())["cells"]])
+        assert "<img alt=" in shown, name
+        assert not re.search(r"<(script|style|svg|input)\b", shown), name
+
+
 def test_the_first_notebook_lists_the_chapters_in_order_and_their_titles_have_numbers(folder, texts, sources):
     assert min(path.name for path in folder.iterdir() if not path.name.startswith(".")) == CONTENTS
     listed = re.findall(r"^(\d+)\. \[(.+)\]\((.+)\)$", texts[folder / CONTENTS], flags=re.MULTILINE)
@@ -108,7 +118,7 @@ def test_an_assignment_keeps_its_cells_when_a_role_is_resolved(sources):
 def test_every_glued_value_is_stored(sources):
     for name in sources.chapters:
         used = set(re.findall(r"\{glue:text\}`([^`]+)`", read_text(ROOT / "book" / name)))
-        assert used <= sources.values.get(name, {}).keys(), f"{name}: {STORE}"
+        assert used <= sources.read_values(name).keys(), f"run make freeze ONLY=book/{name}"
 
 
 def test_chapters_macros_and_bibliography_are_read_as_the_build_reads_them(sources):
@@ -137,14 +147,12 @@ def test_numbers_of_statements_are_those_of_the_built_pages(sources):
 
 @pytest.mark.built
 def test_stored_values_are_those_of_the_built_pages(sources):
-    """Timings and the last digits of long runs depend on the machine, so a fifth of the values may differ."""
-    same = []
     for name in sources.chapters:
         html = (HTML / "book" / name).with_suffix(".html").read_text("utf8")
         shown = BeautifulSoup("".join(re.findall(r'<span class="pasted-text">.*?</span>', html)), "html.parser")
         keys = re.findall(r"\{glue:text\}`([^`]+)`", read_text(ROOT / "book" / name))
-        same += [sources.values[name].get(key) == span.get_text() for key, span in zip(keys, shown, strict=True)]
-    assert sum(same) > 0.8 * len(same), STORE
+        values = sources.read_values(name)
+        assert [values[key] for key in keys] == [span.get_text() for span in shown], name
 
 
 @pytest.mark.parametrize(("name", "words"), [(ROOT / "book", "outside book/"), ("file/course", "Not a directory")])

@@ -6,8 +6,8 @@ from itertools import takewhile
 
 import nbformat
 import pytest
-from edition_outputs import WAITS
 
+from dqlab._book.still import WAITS
 from tests.conftest import ROOT
 from tests.support.book import CHAPTERS
 

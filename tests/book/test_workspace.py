@@ -8,8 +8,6 @@ import pytest
 import rescue
 import yaml
 
-from dqlab._book.copies import Copy
-from dqlab._book.sources import Sources
 from tests.conftest import ROOT
 from tests.support.book import script
 
@@ -34,7 +32,7 @@ def root(tmp_path):
     """A project with two chapters, an assignment and its master."""
     for name in ("part/one", "part/two", "coursework/task", "coursework/masters/task"):
         write(tmp_path / "book" / f"{name}.ipynb", name)
-    for name, text in {"_toc.yml": "", "book/references.bib": "", "book/values.json": "{}"}.items():
+    for name, text in {"_toc.yml": "", "book/references.bib": ""}.items():
         write(tmp_path / name, text)
     return tmp_path
 
@@ -62,7 +60,7 @@ def test_unchanged_notebooks_are_updated_and_changed_ones_never(root):
     write(root / "notebooks/part/copy.ipynb", "copied")
     assert workspace.update_workspace(root) == []
     for name in ("one", "two"):
-        write(root / BUILT / f"part/{name}.ipynb", EDITION)
+        write(root / f"book/part/{name}.ipynb", EDITION)
     for _ in range(2):
         assert workspace.update_workspace(root) == ["part/one.ipynb"]
         assert [read_notebooks(root)[f"part/{name}.ipynb"] for name in ("one", "two", "copy")] == [
@@ -80,20 +78,6 @@ def test_a_damaged_manifest_costs_no_work(root, manifest):
     write(root / "notebooks" / workspace.MANIFEST, manifest)
     workspace.update_workspace(root)
     assert read_notebooks(root)["part/one.ipynb"] == "edited"
-
-
-def test_links_of_an_edition_lead_to_the_neighbouring_files(root):
-    text = "[a](../../../book/part/two.html#x) [b](../../../book/part/one.html) [c](../../../book/errata.html#y)"
-    text += " [d](../../../book/part/one.html#z) [e](../../../book/absent.html) [f](../../../book/coursework/task.html)"
-    copy = Copy(Sources(root), "part/one.ipynb", [*workspace.list_files(root), "errata.md"])
-    assert workspace.redirect_links(copy, text).split() == [
-        "[a](two.ipynb#cell-id=label-x)",
-        "b",
-        "[c](../errata.md)",
-        "[d](one.ipynb#cell-id=label-z)",
-        "e",
-        "[f](../coursework/task.ipynb)",
-    ]
 
 
 def test_another_folder_is_filled_from_the_sources_and_keeps_edits(built):

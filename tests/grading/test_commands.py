@@ -1,4 +1,4 @@
-"""The printed commands of the instructors' guide; tests/repo/test_commands.py checks that none is missing."""
+"""The printed commands of the instructors' guide."""
 
 import csv
 import os
@@ -45,11 +45,10 @@ def test_the_public_copy_builds_the_book_and_passes_its_tests(checkout, tmp_path
     run_activated(checkout, f"dqlab public-copy {tmp_path / 'public'}")
     copy = Checkout(tmp_path, source=tmp_path / "public")
     copy.link_environment()
-    copy.copy_built("executed")
     copy.run("make book && .venv/bin/ruff check . && .venv/bin/ruff format --check .")
     repo = "tests/repo --ignore tests/repo/test_doctests.py --ignore tests/repo/test_packaging.py"
     folders = f"tests/book {repo} tests/grading/test_commands.py"
-    commands = "-k 'not test_commands or printed_command or assignments or public_copy or make_grade'"
+    commands = "-k 'not test_commands or assignments or public_copy or make_grade'"
     copy.run(f".venv/bin/python -m pytest -q -m 'not exhaustive' {folders} {commands}")
 
 

@@ -22,7 +22,7 @@ def wheel(tmp_path_factory):
     for name in ("pyproject.toml", "_toc.yml", "README.md", "LICENSE", "LICENSE-TEXT"):
         shutil.copy(ROOT / name, source)
     shutil.copytree(ROOT / "dqlab", source / "dqlab", ignore=shutil.ignore_patterns("__pycache__"))
-    shutil.copytree(ROOT / "book", source / "book", ignore=shutil.ignore_patterns("_*", "coursework"))
+    shutil.copytree(ROOT / "book", source / "book", ignore=shutil.ignore_patterns("_ext", "_static", "coursework"))
     build = f"from setuptools import build_meta; build_meta.build_wheel({str(out)!r})"
     subprocess.run([sys.executable, "-c", build], cwd=source, check=True, capture_output=True)
     return next(out.glob("*.whl"))

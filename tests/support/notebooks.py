@@ -1,15 +1,16 @@
-"""``pytest -p tests.support.notebooks --nbval-lax book`` executes every notebook as a test, and `make book` then has the outputs for its pages."""
+"""``pytest -p tests.support.notebooks --nbval-lax book`` executes every notebook as a test, and checks its stored outputs."""
 
 import os
 import sys
-from collections import Counter
 
 import pytest
 from nbval.plugin import IPyNbCell
 
+from dqlab._book.outputs import list_code_cells, read_file
 from tests.conftest import ROOT
 
 from .going_back import check_going_back
+from .stored_outputs import compare_outputs, find_changed_cell
 
 pytest_plugins = ["tests.conftest"]  # which says at the end where the time went
 sys.path[:0] = [str(ROOT), str(ROOT / "book" / "_ext")]
@@ -29,7 +30,6 @@ def both():
 both()
 del both
 """
-ran = Counter()
 
 
 def pytest_configure():
@@ -54,25 +54,49 @@ def asked(kernel, request):
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call(item):
-    """Begin with `BOTH`, put what each cell showed into its notebook, and end by keeping that."""
+    """Begin with `BOTH`, compare each cell with its stored outputs, and end as a reader who goes back."""
+    import frozen
+
     if not isinstance(item, IPyNbCell):
         return (yield)
     notebook, kernel = item.parent.nb, item.parent.kernel
     if item.cell_num == 0:
-        notebook.metadata["language_info"] = asked(kernel, kernel.kc.kernel_info())["language_info"]
         assert asked(kernel, kernel.kc.execute(BOTH, silent=True))["status"] == "ok"
-    result = yield  # an error ends here, and nothing is kept
-    item.cell.outputs, item.cell.execution_count = item.test_outputs, item.cell_num + 1
-    ran[item.path] += 1
-    if ran[item.path] == sum(cell.cell_type == "code" for cell in notebook.cells):
-        finish(item)
+    result = yield
+    item.cell.outputs = item.test_outputs
+    if frozen.is_chapter(item.path):
+        check_stored(item)
+        if item.cell is list_code_cells(notebook)[-1]:
+            check_going_back(item.path, notebook, kernel.kc)
     return result
 
 
-def finish(item):
-    """Keep a chapter of which all cells have run, and use its kernel as a reader does who goes back."""
-    import kept
+def has_same_data(item, stored):
+    """Whether a cell has run on the data from which its stored outputs were made."""
+    import frozen
 
-    if kept.is_chapter(item.path):
-        kept.save(item.path, item.parent.nb)
-        check_going_back(item.path, item.parent.nb, item.parent.kernel.kc)
+    so_far = list_code_cells(item.parent.nb)[: item.cell_num + 1]
+    uses_corpus = any(frozen.has_tag(cell, frozen.LOADS_CORPUS) for cell in so_far)
+    if uses_corpus and stored.get("corpus") != frozen.digest_corpus():
+        return False
+    return not frozen.list_missing_data(item.cell)
+
+
+def check_stored(item):
+    """A stale key fails one cell only, since the stored outputs then say nothing about the others."""
+    import frozen
+
+    cell = item.cell
+    stored = read_file(frozen.locate(item.path))
+    changed = find_changed_cell(item.parent.nb, stored["cells"])
+    faults = []
+    if changed == item.cell_num:
+        faults = ["the chapter's code has changed here since its outputs were stored"]
+    elif changed is None and has_same_data(item, stored):
+        fresh = frozen.clean_outputs(cell.outputs)
+        faults = compare_outputs(stored["cells"][item.cell_num]["outputs"], fresh, cell.metadata.get("tags", []))
+    if faults:
+        chapter = f"book/{frozen.name(item.path)}"
+        first_line = cell.source.partition("\n")[0]
+        repair = f"If the change is intended, check the chapter's text, and run: make freeze ONLY={chapter}"
+        raise AssertionError("\n".join([f"{chapter}, cell {cell.id} ({first_line}):", *faults, repair]))

@@ -1,0 +1,97 @@
+"""The stored outputs are reproducible, and nbval notices when the chapter or the library no longer gives them."""
+
+import re
+
+import nbformat
+import pandas as pd
+import pytest
+
+import dqlab as dq
+from dqlab._book.outputs import STORED
+from tests.conftest import ROOT
+from tests.support.book import CHAPTERS
+from tests.support.stored_outputs import compare_outputs, compare_texts
+
+
+def display(shown):
+    return [{"output_type": "display_data", "data": shown._repr_mimebundle_()}]
+
+
+def test_every_chapter_has_one_file_without_paths_times_or_missing_data():
+    files = sorted((ROOT / STORED).rglob("*.json"))
+    assert [ROOT / "book" / file.relative_to(ROOT / STORED).with_suffix(".ipynb") for file in files] == sorted(CHAPTERS)
+    unwanted = (
+        rf"{re.escape(str(ROOT))}/|site-packages|ipykernel_| at 0x|\d\dT\d\d:\d\d|model_id|is not on this computer"
+    )
+    for file in files:
+        assert not re.findall(unwanted, file.read_text("utf8")), file
+
+
+@pytest.mark.parametrize(
+    ("stored", "fresh"),
+    [
+        ("0.052", "0.051"),
+        ("1", "0.9999"),
+        ("−0.00", "0.00"),
+        ("2e-16", "0"),
+        ("[1.  2.]", "[1. 2.]"),
+        ("1.0e5", "9.9e4"),
+    ],
+)
+def test_rounding_is_no_difference(stored, fresh):
+    assert not compare_texts(stored, fresh)
+
+
+@pytest.mark.parametrize(
+    ("stored", "fresh"),
+    [("0.052", "0.054"), ("0.1", "0.13"), ("64 bits", "65 bits"), ("9,000,000", "9,000,001"), ("1e-9", "1e-8")]
+    + [("0.5", "−0.5"), ("0.5", "nan"), ("yes", "no"), ("1 2", "1 2 3")],
+)
+def test_another_result_is_a_difference(stored, fresh):
+    assert compare_texts(stored, fresh)
+
+
+def test_a_table_in_a_later_frame_of_a_control_is_compared(monkeypatch):
+    monkeypatch.setenv("DQLAB_BOOK", "1")
+
+    def show_powers(base):
+        return display(dq.explore.explore(lambda n: pd.DataFrame({"x": [base**n]}), "A table with one power of the base.", n=[0, 2]))
+
+    (difference,) = compare_outputs(show_powers(2), show_powers(3))
+    assert "'4' is now '9'" in difference
+    assert not compare_outputs(show_powers(2), show_powers(3), ["machine-dependent"])
+    assert compare_outputs(show_powers(2), [], ["machine-dependent"])
+
+
+def test_the_words_of_a_figure_are_compared_but_not_its_svg():
+    def show_line(end, caption):
+        figure, axes = dq.figures.canvas()
+        axes.plot([0, end])
+        return display(dq.figures.show(figure, "A straight line that rises.", caption=caption))
+
+    assert not compare_outputs(show_line(1, "It rises."), show_line(50, "It rises."))
+    assert compare_outputs(show_line(1, "It rises."), show_line(1, "It falls."))
+
+
+def test_nbval_catches_a_wrong_library_and_a_stale_key(checkout):
+    """A short notebook without assertions stands in for the chapter, so only the stored outputs can fail it."""
+    chapter = "book/differential/lattices.ipynb"
+    freeze = f"make freeze ONLY={chapter}"
+    nbval = f"PYTHONPATH=$PWD .venv/bin/python -m pytest -p tests.support.notebooks --nbval-lax --nbval-current-env {chapter}"
+    code = {
+        "setup": "from myst_nb import glue\nfrom dqlab.theory import lin\nprint('ready')",
+        "printed": "print(f'{lin.dq_gd_linear_threshold(4.0):.2f} bits')",
+        "glued": "glue('rate', float(lin.dq_gd_linear_threshold(8.0)), display=False)",
+    }
+    notebook = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(code[name], id=name) for name in code])
+    nbformat.write(notebook, checkout / chapter)
+    said = checkout.run(nbval, status=1)
+    for words in ("1 failed, 2 passed", "cell setup", "code has changed", freeze):
+        assert words in said
+
+    checkout.run(freeze)
+    theory = checkout / "dqlab/theory/lin/gradient_descent.py"
+    theory.write_text(theory.read_text("utf8").replace("log2(", "log("), "utf8")
+    said = checkout.run(nbval, status=1)
+    for words in ("2 failed, 1 passed", "cell printed", "'2.00' is now '1.39'", "glued value rate", freeze):
+        assert words in said
