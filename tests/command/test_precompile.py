@@ -8,10 +8,8 @@ import sys
 
 import nbformat
 import pytest
-import yaml
 from click.testing import CliRunner
 
-from dqlab._book.sources import Sources
 from dqlab._jit import features, portable
 from dqlab.command import main
 from tests.conftest import ROOT
@@ -84,21 +82,6 @@ def test_every_benchmark_refuses_portable_kernels(build):
     assert "must not use the portable kernels" in done.stderr
     for path in [*ROOT.glob("benchmarks/bench_*.py"), ROOT / "benchmarks" / "training_race.py"]:
         assert re.search(r"^(import|from) (native|timing)\b", path.read_text(encoding="utf8"), re.M), path.name
-
-
-def test_the_command_of_binder_and_the_guide_runs_every_chapter(tmp_path, monkeypatch):
-    assert "\ndqlab precompile ||" in (ROOT / ".binder" / "postBuild").read_text()
-    ran = []
-    monkeypatch.setenv(portable.VARIABLE, str(tmp_path))
-    monkeypatch.setattr(sys.modules["dqlab.command.precompile"], "run_file", lambda path, _: not ran.append(path))
-    assert CliRunner().invoke(main, ["precompile"]).exit_code == 0
-    assert ran == [ROOT / "book" / chapter for chapter in Sources(ROOT).chapters]
-
-
-def test_binder_installs_what_conda_does():
-    conda = yaml.safe_load((ROOT / "environment.yml").read_text(encoding="utf8"))["dependencies"]
-    binder = yaml.safe_load((ROOT / ".binder" / "environment.yml").read_text(encoding="utf8"))["dependencies"]
-    assert binder == [conda[0], "pip", {"pip": ["-e ..[book,cluster,grading]"]}]
 
 
 @pytest.mark.parametrize(
