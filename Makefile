@@ -31,7 +31,7 @@ $(LAB):   WITHIN := $(BOOK) $(GRADE)
 $(TEST):  WITHIN := $(BOOK) $(GRADE) $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help book freeze test test-library test-tools test-site test-course test-essential test-all durations check coverage types contracts bounds kernels lint serve site pdf zip lab bench assignments grade leaderboard public-copy clean
+.PHONY: help book freeze test test-library test-tools test-site test-course test-essential test-all durations check coverage types contracts bounds kernels lint serve site pdf zip dist lab bench assignments grade leaderboard public-copy clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
@@ -140,8 +140,13 @@ pdf: book ## the book as one file, _build/dqlab.pdf, and the cheat sheet on two 
 zip: book ## the book as _build/dqlab.zip, which opens without a network
 	@$(BIN)/python book/take_along.py zip
 
+dist: $(LAB) site ## write the site as a zip, dqlab's wheel and the wheel of compiled kernels into dist/
+	@$(BIN)/python book/dist.py
+	@$(BIN)/python book/kernel_wheel.py
+
 lab: $(LAB) ## open your own copies of the chapters and assignments, in notebooks/, in JupyterLab
 	@$(BIN)/python book/workspace.py
+	@$(BIN)/dqlab install-kernels || true
 	@$(BIN)/jupyter lab notebooks
 
 bench: $(TEST) ## run the benchmarks

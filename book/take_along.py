@@ -24,22 +24,22 @@ def make_pdf() -> Path:
     return PDF
 
 
-def make_zip() -> Path:
+def make_zip(pages: Path, target: Path) -> Path:
     """Pack the pages. `index.html` opens the book."""
-    part = ZIP.with_suffix(".part")
+    part = target.with_suffix(".part")
     with zipfile.ZipFile(part, "w", zipfile.ZIP_DEFLATED, compresslevel=6) as file:
-        for path in sorted(one for one in BUILT.rglob("*") if one.is_file() and not one.name.startswith(".")):
-            entry = zipfile.ZipInfo(f"dqlab/{path.relative_to(BUILT).as_posix()}", FIRST_DAY)
+        for path in sorted(one for one in pages.rglob("*") if one.is_file() and not one.name.startswith(".buildinfo")):
+            entry = zipfile.ZipInfo(f"dqlab/{path.relative_to(pages).as_posix()}", FIRST_DAY)
             entry.external_attr, entry.compress_type = 0o644 << 16, zipfile.ZIP_DEFLATED
             file.writestr(entry, path.read_bytes())
-    part.replace(ZIP)
-    return ZIP
+    part.replace(target)
+    return target
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("kind", choices=["pdf", "zip"])
-    made = make_pdf() if parser.parse_args().kind == "pdf" else make_zip()
+    made = make_pdf() if parser.parse_args().kind == "pdf" else make_zip(BUILT, ZIP)
     hint = "" if made == PDF else ": unpack it and open dqlab/index.html"
     print(f"{made.relative_to(ROOT)} ({made.stat().st_size / 2**20:.0f} MB){hint}")
 

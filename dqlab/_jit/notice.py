@@ -1,13 +1,16 @@
 """One line that tells a waiting user that kernels are being compiled. Only terminals and live notebooks get it."""
 
 import contextlib
+import functools
 import multiprocessing
 import os
 import sys
 import threading
 import time
+import warnings
 from collections.abc import Iterator
 
+from . import portable
 from .caching import files as cache_files
 
 DELAY = 2.0  # seconds of compiling, summed over the kernels of a process, before the line appears
@@ -29,6 +32,7 @@ class Notice:
     @contextlib.contextmanager
     def count_time(self) -> Iterator[None]:
         """Count this block as compiling. Blocks must not overlap."""
+        _warn_of_unused_wheel()
         if self._shown.locked() or not is_watched():
             yield
             return
@@ -60,6 +64,17 @@ class Notice:
         if self._has_uncached:
             return f"{COMPILING} Some use code of yours that is not cached, and are compiled at every start."
         return f"{COMPILING} This happens once: they are cached for later runs."
+
+
+@functools.cache  # once per process
+def _warn_of_unused_wheel() -> None:
+    reason = portable.explain_unused_wheel()
+    if reason and not _is_worker():
+        warnings.warn(
+            f"dqlab compiles its kernels, because the installed dqlab-kernels does not fit: {reason}. "
+            "Get another wheel with dqlab install-kernels, or remove this one with pip uninstall dqlab-kernels",
+            stacklevel=1,
+        )
 
 
 def is_watched() -> bool:

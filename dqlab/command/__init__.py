@@ -8,6 +8,7 @@ from .chapters import book
 from .cost import bits
 from .distortion import distortion as measure_distortion
 from .example import example
+from .kernels import install_kernels
 from .names import known
 from .precompile import precompile
 from .race import plot, run
@@ -39,6 +40,7 @@ for command in (
     known,
     book,
     precompile,
+    install_kernels,
     assignments,
     grade,
     leaderboard,

@@ -1,4 +1,4 @@
-"""`dqlab precompile`: compile portable kernels into the environment, for Binder and JupyterHub images."""
+"""`dqlab precompile`: compile portable kernels into the environment, for JupyterHub images and the wheel of kernels."""
 
 from __future__ import annotations
 

@@ -114,8 +114,7 @@ def test_colab_keeps_its_packages():
 
     from packaging.requirements import Requirement
 
-    # From pip-freeze.txt of the repository googlecolab/backend-info, at 003ff57.
-    colab = {"ipython": "7.34.0", "ipywidgets": "7.7.1", "llvmlite": "0.44.0", "numba": "0.61.2", "numpy": "2.1.3"}
+    colab = dict(re.findall(r"(\w+)==(.+)", (ROOT / ".ci" / "colab.txt").read_text("utf8")))
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf8"))["project"]
     needs = {need.name: need.specifier for need in map(Requirement, project["dependencies"]) if not need.marker}
     assert [name for name, version in colab.items() if not needs[name].contains(version)] == []

@@ -44,7 +44,7 @@ def places(name: str = "") -> list[Path]:
     """The folders that are searched for the kernel with this name. It is written to the first."""
     if name.startswith(USER_PREFIX):
         return [get_user_folder()]
-    shared = [os.environ.get("DQLAB_KERNELS"), portable.find_folder()]
+    shared = [os.environ.get("DQLAB_KERNELS"), *portable.find_folders()]
     return [folder(), *(Path(place) for place in shared if place)]
 
 

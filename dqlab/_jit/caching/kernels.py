@@ -6,17 +6,14 @@ checkouts, environments and processes with the same sources share their kernels,
 
 import contextlib
 import hashlib
-import platform
 import re
 from collections.abc import Callable
 from typing import Any
 
-import llvmlite
 import numba
-import numpy as np
 from numba import config
 
-from .. import _linking, features, portable
+from .. import _linking, features, portable, wheel
 from . import history as cache_history
 from .classes import is_importable
 from .files import USER_PREFIX, folder, get_user_folder, kept
@@ -84,7 +81,7 @@ class KernelCache:
         reach = Reach(self._dispatcher, arguments, self._is_verb)
         if not _is_cacheable(reach):
             return [], reach
-        made_by = [_FORMAT, platform.python_version(), numba.__version__, llvmlite.__version__, np.__version__]
+        made_by = [_FORMAT, *wheel.list_compiler_versions().values()]
         made_by += [str(getattr(config, name, None)) for name in _SETTINGS]
         made_by += filter(features.has, features.FEATURES)
         prefix = USER_PREFIX if reach.has_user_code else ""

@@ -1,0 +1,111 @@
+"""Write the wheel of compiled kernels for this environment: ``python book/kernel_wheel.py``.
+
+It has the library's kernels that the README, the chapters and the assignments use. Kernels with other code are cached
+in another folder and never packed, so no solution can enter it.
+"""
+
+from __future__ import annotations
+
+import argparse
+import base64
+import hashlib
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import sysconfig
+import tempfile
+import zipfile
+from pathlib import Path
+
+import joblib
+
+from dqlab._book.sources import Sources
+from dqlab._jit import portable, wheel
+
+ROOT = Path(__file__).resolve().parents[1]
+FIRST_EXPERIMENT = """\
+import subprocess, sys
+for verb in "example", "run":
+    subprocess.run([sys.executable, "-m", "dqlab.command", verb, "first.toml"], check=True)
+"""
+# Long vectors have other kernels on several threads. The book's controls draw every frame; a notebook's are live.
+PASSES = [{"NUMBA_NUM_THREADS": "1", "DQLAB_BOOK": "1"}, {"NUMBA_NUM_THREADS": "2", "DQLAB_BOOK": "0"}]
+
+
+def write_examples(folder: Path) -> list[Path]:
+    """Write the README's examples as scripts."""
+    blocks = re.findall(r"```python\n(.*?)```", (ROOT / "README.md").read_text(encoding="utf8"), re.DOTALL)
+    for number, code in enumerate([FIRST_EXPERIMENT, *blocks]):
+        (folder / f"readme_{number}.py").write_text(code, encoding="utf8")
+    return sorted(folder.glob("readme_*.py"))
+
+
+def list_programs(scratch: Path) -> list[Path]:
+    """List what the whole wheel covers. Neighbouring chapters would compile the same kernels side by side."""
+    chapters = sorted(Sources(ROOT).chapters, key=lambda name: Path(name).name)
+    names = [*chapters, "coursework/library_calls.py"]
+    return [*(ROOT / "book" / name for name in names), *write_examples(scratch)]
+
+
+def compile_kernels(files: list[Path], folder: Path) -> None:
+    """Add the portable kernels of these files, or of all programs, to `folder`."""
+    command = [sys.executable, "-m", "dqlab.command", "precompile", f"--jobs={joblib.cpu_count()}"]
+    common = {portable.VARIABLE: str(folder), "DQLAB_OFFLINE": "1", "OPENBLAS_NUM_THREADS": "1"}
+    for variables in PASSES:
+        with tempfile.TemporaryDirectory() as scratch:  # a new one, or the experiment would resume from its results
+            programs = files or list_programs(Path(scratch))
+            if subprocess.call([*command, *programs], env=os.environ | common | variables):
+                sys.exit("No wheel was written. Fix what failed; --keep then reuses the kernels so far.")
+
+
+def format_record(files: dict[str, bytes]) -> str:
+    lines = []
+    for name, content in files.items():
+        digest = base64.urlsafe_b64encode(hashlib.sha256(content).digest()).decode().rstrip("=")
+        lines.append(f"{name},sha256={digest},{len(content)}\n")
+    return "".join(lines)
+
+
+def pack_kernels(folder: Path, out: Path) -> Path:
+    """Write the library's kernels in `folder` as a wheel into `out`."""
+    path = out / wheel.name_wheel()
+    package, version, build, tag = path.stem.split("-", maxsplit=3)
+    info = f"{package}-{version}.dist-info"
+    texts = {
+        f"{package}/__init__.py": '"""Compiled kernels, which dqlab finds by itself."""\n',
+        f"{package}/{wheel.VERSIONS_FILE}": json.dumps(wheel.list_versions()),
+        f"{info}/LICENSE": (ROOT / "LICENSE").read_text(encoding="utf8"),
+        f"{info}/METADATA": f"Metadata-Version: 2.1\nName: dqlab-kernels\nVersion: {version}\n",
+        f"{info}/WHEEL": f"Wheel-Version: 1.0\nGenerator: dqlab\nRoot-Is-Purelib: false\nBuild: {build}\nTag: {tag}\n",
+    }
+    kernels = sorted(folder.rglob("dqlab.*.kernel"))
+    files = {f"{package}/{kernel.relative_to(folder).as_posix()}": kernel.read_bytes() for kernel in kernels}
+    files |= {name: text.encode() for name, text in texts.items()}
+    files[f"{info}/RECORD"] = f"{format_record(files)}{info}/RECORD,,\n".encode()
+    out.mkdir(parents=True, exist_ok=True)
+    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, content in files.items():
+            archive.writestr(name, content)
+    print(f"{path}: {len(kernels)} kernels, {path.stat().st_size / 1e6:.0f} MB")
+    return path
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description="Write the wheel of compiled kernels into dist/ of this folder.")
+    parser.add_argument("files", nargs="*", type=Path, help="run these notebooks or scripts instead of the book's")
+    parser.add_argument("--keep", action="store_true", help="add to the kernels of the last run, in _build/kernels")
+    options = parser.parse_args()
+    if sysconfig.get_platform() != wheel.PLATFORM or portable.compare_processor():
+        sys.exit("The wheel of kernels can be built only on Linux, on an x86-64 processor with AVX2.")
+    folder = Path("_build/kernels").resolve()
+    if not options.keep:
+        shutil.rmtree(folder, ignore_errors=True)
+    compile_kernels(options.files, folder)
+    pack_kernels(folder, Path("dist"))
+
+
+if __name__ == "__main__":
+    main()

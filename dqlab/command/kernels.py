@@ -1,0 +1,130 @@
+"""`dqlab install-kernels`: install the wheel of compiled kernels from a course's release, or from a folder.
+
+pip only ever gets a file. Anybody could publish a package of this name on an index.
+"""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+import sys
+import sysconfig
+import tempfile
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import click
+
+EXAMPLES = "\b\nExamples:\n  dqlab install-kernels https://github.com/YOU/STUDENTS\n  dqlab install-kernels dist"
+TIMEOUT = 5  # seconds without an answer: students wait for this command, and can do without the wheel
+
+
+class NotInstalled(Exception):
+    """Why there are no compiled kernels."""
+
+
+@click.command("install-kernels", epilog=EXAMPLES)
+@click.argument("address", default="")
+def install_kernels(address: str) -> None:
+    """Install compiled kernels, so that first calls do not wait.
+
+    ADDRESS is a repository whose latest release has the wheel for your versions, or a folder with that wheel. The
+    default is the repository that _config.yml in this folder names, or else git's origin.
+    """
+    try:
+        check_system()
+        if not is_installed():
+            with tempfile.TemporaryDirectory() as folder:
+                install_wheel(obtain_wheel(address or find_address(), Path(folder)))
+    except NotInstalled as reason:
+        click.echo(f"No compiled kernels were installed: {reason}. dqlab compiles them on first use instead.")
+        sys.exit(1)
+    click.echo("The compiled kernels are installed.")
+
+
+def check_system() -> None:
+    from dqlab._jit import portable, wheel
+
+    if sysconfig.get_platform() != wheel.PLATFORM:
+        raise NotInstalled("their wheel is for Linux on x86-64")
+    if reason := portable.compare_processor():
+        raise NotInstalled(reason)
+
+
+def is_installed() -> bool:
+    from dqlab._jit import wheel
+
+    package = wheel.find_package()
+    return package is not None and not wheel.compare_versions(package)
+
+
+def find_address() -> str:
+    """Return the repository of the course in the working directory."""
+    if address := read_configured_address():
+        return address
+    if shutil.which("git") and Path("_toc.yml").is_file():  # the origin of some other project has no kernels
+        origin = subprocess.run(["git", "remote", "get-url", "origin"], capture_output=True, text=True)
+        if origin.returncode == 0:
+            return origin.stdout.strip()
+    raise NotInstalled("the course's address is unknown; give it to dqlab install-kernels")
+
+
+def read_configured_address() -> str:
+    try:
+        import yaml
+    except ImportError:  # the library alone is installed
+        return ""
+    try:
+        return str(yaml.safe_load(Path("_config.yml").read_bytes())["repository"]["url"] or "")
+    except (OSError, yaml.YAMLError, KeyError, TypeError):
+        return ""
+
+
+def locate_release(address: str) -> str:
+    """Return the URL of the latest release's files, given any form of a repository's address.
+
+    >>> locate_release("git@example.org:you/course.git")
+    'https://example.org/you/course/releases/latest/download'
+    >>> locate_release("git+https://token@example.org/you/course.git@term/2027")
+    'https://example.org/you/course/releases/latest/download'
+    """
+    url = urlsplit(re.sub(r"^(?:ssh://)?git@([^:/]+)[:/]", r"https://\1/", address.removeprefix("git+")))
+    if url.scheme not in ("http", "https"):
+        raise NotInstalled(f"{address} is neither a folder nor the web address of a repository")
+    host = url.netloc.rpartition("@")[2]
+    repository = url.path.partition("@")[0].rstrip("/").removesuffix(".git")
+    return f"{url.scheme}://{host}{repository}/releases/latest/download"
+
+
+def obtain_wheel(address: str, downloads: Path) -> Path:
+    """Return the wheel for this environment, from a folder or downloaded."""
+    from http.client import HTTPException
+    from urllib.request import urlopen
+
+    from dqlab._jit import wheel
+    from dqlab.data.files import is_offline
+
+    name = wheel.name_wheel()
+    if Path(address).exists():
+        file = Path(address, name) if Path(address).is_dir() else Path(address)
+        if file.name != name or not file.is_file():
+            raise NotInstalled(f"your versions need {name}, which is not at {address}")
+        return file.resolve()
+    if is_offline():
+        raise NotInstalled("DQLAB_OFFLINE forbids downloads")
+    try:
+        with urlopen(f"{locate_release(address)}/{name}", timeout=TIMEOUT) as response:
+            (downloads / name).write_bytes(response.read())
+    except (OSError, HTTPException, ValueError) as error:
+        raise NotInstalled(f"{name} cannot be downloaded from the course's latest release ({error})") from error
+    return downloads / name
+
+
+def install_wheel(file: Path) -> None:
+    # Wheels for other versions of numba have the same version number.
+    options = ["--quiet", "--no-index", "--no-deps", "--force-reinstall", "--disable-pip-version-check"]
+    done = subprocess.run([sys.executable, "-m", "pip", "install", *options, file], capture_output=True, text=True)
+    if done.returncode:
+        last_line = done.stderr.strip().rpartition("\n")[2]
+        raise NotInstalled(f"pip failed ({last_line})")
