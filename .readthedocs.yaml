@@ -1,4 +1,4 @@
-# The book on Read the Docs. The build executes no chapter, so it should fit the 15 minutes of the free plan.
+# The book on Read the Docs. A local build takes about 3.5 minutes with installation; the free plan allows 15.
 version: 2
 
 build:
@@ -7,6 +7,7 @@ build:
     python: "3.12"
     nodejs: "22"  # for npm, with which the build gets Pyodide for the pages
   commands:
+    - test ! -d book/coursework/masters || { echo "Publish the copy that dqlab public-copy writes."; exit 1; }
     - make site URL="$READTHEDOCS_CANONICAL_URL"
     - mkdir -p "$READTHEDOCS_OUTPUT"
     - mv _build/site "$READTHEDOCS_OUTPUT/html"

@@ -1,7 +1,7 @@
 title: dqlab
 author: The dqlab authors
 copyright: "2026"
-# Without the # this line adds launch buttons and one to suggest an edit (CONTRIBUTING.md, "Publish the site").
+# Only to name another repository than the public copy's own (CONTRIBUTING.md, "Publish the site"):
 # repository: {url: "https://github.com/YOU/dqlab", branch: main}
 only_build_toc_files: true
 exclude_patterns:

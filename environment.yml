@@ -1,9 +1,9 @@
-# For conda, and for Binder on the published site: the library, the book and the assignments, with the ranges of pyproject.toml (tests/repo/test_house.py compares them).
+# For conda: the library, the book and the assignments, with the ranges of pyproject.toml (tests/repo/test_house.py compares them).
 # Tests, JAX and PyTorch come by pip: pip install -e ".[test,jax,torch]"
 name: dqlab
 channels: [conda-forge]
 dependencies:
-  - python=3.12  # Binder understands this form alone
+  - python=3.12
   - pip
   - nodejs  # for npm, with which the build gets Pyodide for the pages
   - click>=8.1,<9

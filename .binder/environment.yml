@@ -1,7 +1,11 @@
-# Binder reads only this folder, and not the environment.yml above it. The packages come from pyproject.toml.
+# Binder's environment, for the repository and for the published site. The other packages come from pyproject.toml.
 channels: [conda-forge]
 dependencies:
   - python=3.12
   - pip
   - pip:
+      # The compiled kernels fit this Python and these versions, which are those of requirements.lock.
+      - llvmlite==0.50.0
+      - numba==0.68.1
+      - numpy==2.4.6
       - -e ..[book,cluster,grading]

@@ -22,8 +22,10 @@ sys.path[:0] = [str(ROOT), str(ROOT / "book" / "_ext")]
 
 import pyodide_files  # noqa: E402
 import rescue  # noqa: E402
+from whole_book import require_whole_book  # noqa: E402
 
 from dqlab._book.outputs import EXECUTED, STORED  # noqa: E402
+from dqlab.grading.handing_out.repository import find_repository  # noqa: E402
 
 OUT = ROOT / "_build"
 PAGE = OUT / "html" / "index.html"
@@ -49,6 +51,7 @@ def digest() -> str:
     total = hashlib.blake2b(digest_size=16)
     total.update(str(sys.version_info[:2]).encode())
     total.update(os.environ.get("DQLAB_PAGES_BRANCH", "").encode())  # the launch buttons depend on it
+    total.update(repr(find_repository(ROOT)).encode())
     total.update(b"run" if pyodide_files.obtain_archives() else b"")  # a book without Run buttons is not final
     for file in sources():
         total.update(str(file.relative_to(ROOT)).encode() + b"\0" + file.read_bytes() + b"\0")
@@ -186,6 +189,7 @@ def main() -> None:
     elif options.chapters:
         build_some(chosen(options.chapters), options.execute)
     else:
+        require_whole_book(ROOT)
         rescue.rescue_work(ROOT)
         is_current = PAGE.exists() and STAMP.exists() and STAMP.read_text() == digest()
         if options.all or options.execute or not is_current:

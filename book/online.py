@@ -2,7 +2,7 @@
 
 `_build/site` is the book with what a host or a search engine asks for beyond its pages. Every link within it is relative, so it works below
 any address. Sitemaps and pictures on cards must be named in full: the address comes from the command, from Read the Docs, or from the
-repository in `_config.yml`.
+name of the repository on GitHub.
 """
 
 from __future__ import annotations
@@ -11,14 +11,15 @@ import argparse
 import json
 import os
 import re
+import shlex
 import shutil
 import sys
 from html import escape
 from pathlib import Path
-
-import yaml
+from urllib.parse import urljoin
 
 from dqlab.grading.handing_out import install_cell
+from dqlab.grading.handing_out.repository import Repository, find_repository, read_workflow
 
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT / "book" / "_ext")]
@@ -27,13 +28,8 @@ LOCAL = "http://localhost:8000/"
 LEFT_OUT = {"404.html", "genindex.html", "index.html", "prf-prf.html", "search.html"}
 CARD = "_static/card.png"
 TO_PAGES = re.compile(r"\]\((?:\.\./){3}")  # a link of a reader's edition, which lies three folders deep
-
-START = """\
-# Colab has no dqlab: this installs it, which takes a minute or two.
-try:
-    import dqlab, myst_nb
-except ImportError:
-    %pip install -q "dqlab @ git+{repository}" myst-nb"""
+TO_SOURCE = re.compile(r"(?<=\]\()([\w./-]+)\.(?:ipynb|md)(?=[#)])")  # a link of an assignment
+NO_PYODIDE = "The site was not written, because its pages would have no Run buttons. They need npm and a network."
 
 LOST = """\
 <!DOCTYPE html>
@@ -68,28 +64,25 @@ LOST = """\
 """
 
 
-def settings() -> dict[str, str]:
-    """The repository that `_config.yml` names."""
-    return yaml.safe_load((ROOT / "_config.yml").read_text(encoding="utf-8")).get("repository") or {}
-
-
-def address(given: str | None, repository: str) -> str:
+def address(given: str | None, repository: Repository | None) -> str:
     """Where the site will lie, with a slash at its end."""
-    from launch import GITHUB
+    if known := given or os.environ.get("READTHEDOCS_CANONICAL_URL"):
+        return f"{known.rstrip('/')}/"
+    if not repository or not repository.on_github:
+        return LOCAL
+    owner, name = repository.on_github
+    host = f"{owner.lower()}.github.io"
+    return f"https://{host}/" if name.lower() == host else f"https://{host}/{name}/"
 
-    known = given or os.environ.get("READTHEDOCS_CANONICAL_URL")
-    if not known and (found := GITHUB.fullmatch(repository)):
-        known = f"https://{found[1].lower()}.github.io/{found[2]}"
-    return f"{known.rstrip('/')}/" if known else LOCAL
 
-
-def pin_repository(repository: str, branch: str | None) -> str:
+def pin_repository(repository: Repository) -> str:
     """Return the address from which pip installs the library that the pages were built with."""
     # Another repository's workflow may build the site, and its commit need not exist in this one.
-    builder = f"https://github.com/{os.environ.get('GITHUB_REPOSITORY')}"
-    commit = os.environ.get("GITHUB_SHA") if builder.lower() == repository.lower().removesuffix(".git") else None
-    revision = commit or branch
-    return f"{repository}@{revision}" if revision else repository
+    builder = read_workflow()
+    commit = os.environ.get("GITHUB_SHA")
+    if builder and commit and builder.url.lower() == repository.url.lower().removesuffix(".git"):
+        return f"{repository.url}@{commit}"
+    return repository.address
 
 
 def pages(site: Path) -> list[str]:
@@ -116,31 +109,37 @@ def sitemap(names: list[str], base: str) -> str:
     return f"{head}\n{places}\n</urlset>\n"
 
 
-def install_first(site: Path, repository: str, base: str) -> None:
-    """Let the notebooks that buttons open install dqlab where it is missing, and link to the site; tell Binder what they need."""
+def resolve_links(text: str, name: str, base: str) -> str:
+    """Point the relative links in the Markdown of the notebook `name` to the site's pages."""
+    text = TO_PAGES.sub(f"]({base}", text)
+    return TO_SOURCE.sub(lambda link: urljoin(base + name, f"{link[1]}.html"), text)
+
+
+def link_notebooks(site: Path, base: str) -> None:
+    """Make the notebooks' links work after a download, and on Colab."""
     for path in (site / "_sources").rglob("*.ipynb"):
-        notebook = json.loads(TO_PAGES.sub(f"]({base}", path.read_text(encoding="utf-8")))
-        first = next((cell for cell in notebook["cells"] if cell["cell_type"] == "code"), None)
-        if first is None:
-            continue
-        start = {**first, "id": "install", "metadata": {}, "outputs": [], "execution_count": None}
-        start["source"] = START.format(repository=repository).splitlines(keepends=True)
-        if first.get("id") == install_cell.ID:  # an assignment's own, which lacks only the address
-            first["source"] = install_cell.format_source(repository).splitlines(keepends=True)
-        elif first.get("id") == "dqlab":  # the edition's own, which can only say what is missing
-            notebook["cells"][notebook["cells"].index(first)] = start
-        else:
-            notebook["cells"].insert(notebook["cells"].index(first), start)
+        name = path.relative_to(site / "_sources").as_posix()
+        notebook = json.loads(path.read_bytes())
+        for cell in notebook["cells"]:
+            if cell["cell_type"] == "markdown":
+                cell["source"] = resolve_links("".join(cell["source"]), name, base).splitlines(keepends=True)
         path.write_text(json.dumps(notebook, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
+
+
+def install_first(site: Path, source: str) -> None:
+    """Let the notebooks and Binder install dqlab and its kernels from a git URL."""
+    for path in (site / "_sources").rglob("*.ipynb"):
+        path.write_bytes(install_cell.fill_address(path.read_bytes(), source))
     shutil.copytree(ROOT / ".binder", site / ".binder")
-    needs = (ROOT / "environment.yml").read_text(encoding="utf-8")
-    needs = needs.replace("- -e .", f"- dqlab @ git+{repository}")
-    (site / ".binder" / "environment.yml").write_text(needs, encoding="utf8")
+    for path in (site / ".binder").iterdir():
+        text = re.sub(r"-e \.\.(\[.*\])", rf"dqlab\1 @ git+{source}", path.read_text(encoding="utf-8"))
+        text = text.replace("install-kernels", f"install-kernels {shlex.quote(source)}")
+        path.write_text(text, encoding="utf-8", newline="\n")
 
 
 def make(url: str | None = None) -> str:
     """Write the folder, and return the address that it is made for."""
-    repository = settings().get("url", "").rstrip("/")
+    repository = find_repository(ROOT)
     base = address(url, repository)
     shutil.rmtree(SITE, ignore_errors=True)
     shutil.copytree(BUILT, SITE, ignore=shutil.ignore_patterns(".buildinfo*"))
@@ -150,20 +149,31 @@ def make(url: str | None = None) -> str:
         add_card(SITE / name, base + name, base)
     (SITE / "404.html").write_text(LOST, encoding="utf-8")
     (SITE / "sitemap.xml").write_text(sitemap(names, base), encoding="utf-8")
+    if base != LOCAL:
+        link_notebooks(SITE, base)
     if repository:
-        install_first(SITE, pin_repository(repository, settings().get("branch")), base)
+        install_first(SITE, pin_repository(repository))
     return base
 
 
 def main() -> None:
+    import pyodide_files
+
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--url", help="the address at which the site will lie")
-    base = make(parser.parse_args().url)
+    url = parser.parse_args().url
+    if url and not url.startswith(("https://", "http://")):
+        parser.error(f"the address must begin with https:// or http://, got {url}")
+    if not (BUILT / pyodide_files.FOLDER).is_dir():
+        sys.exit(NO_PYODIDE)
+    base = make(url)
     print(f"{SITE.relative_to(ROOT)} can be served as it is, for {base}")
     if base == LOCAL:
-        print("For its sitemap and cards it needs its address: make site URL=https://...")
-    if not settings().get("url"):
-        print("Its notebooks cannot install dqlab on Colab until the line `repository:` in _config.yml is set.")
+        print("For its sitemap, cards and notebooks' links it needs its address: make site URL=https://...")
+    if not find_repository(ROOT):
+        print(
+            "Its notebooks cannot install dqlab until you build it in the public copy or set `repository:` in _config.yml."
+        )
 
 
 if __name__ == "__main__":

@@ -19,6 +19,7 @@ ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT / "book" / "_ext"), str(ROOT)]
 
 from rescue import WORKSPACE, hash_file, read_manifest, rescue_work  # noqa: E402
+from whole_book import list_pages, require_whole_book  # noqa: E402
 
 from dqlab._book.contents import CONTENTS, format_contents  # noqa: E402
 from dqlab._book.copies import Copy  # noqa: E402
@@ -26,6 +27,7 @@ from dqlab._book.sources import Sources  # noqa: E402
 
 MANIFEST = ".manifest.json"
 PATTERNS = ["*.md", "*/*.md", "*/*.ipynb", "coursework/my_quantizer.py"]  # not the masters, which are one level deeper
+TEMPLATE = Path("our-course.md")  # readers get it once an instructor has put it into _toc.yml
 ERRATUM = """\
 ## {id}. {title}
 
@@ -41,7 +43,9 @@ ERRATUM = """\
 
 def list_files(root: Path) -> list[str]:
     """List what a reader gets, relative to the folder `book`."""
-    names = (path.relative_to(root / "book") for pattern in PATTERNS for path in (root / "book").glob(pattern))
+    names = {path.relative_to(root / "book") for pattern in PATTERNS for path in (root / "book").glob(pattern)}
+    if TEMPLATE.stem not in list_pages(root):
+        names.discard(TEMPLATE)
     return sorted(name.as_posix() for name in names if not name.parts[0].startswith((".", "_")))
 
 
@@ -65,11 +69,12 @@ def write_atomically(path: Path, content: bytes) -> None:
 
 def update_workspace(root: Path, into: Path | None = None) -> list[str]:
     """Add missing files and update unchanged ones. Return those that the user changed and the book has changed too."""
+    require_whole_book(root)
     folder, sources, files = into or root / WORKSPACE, Sources(root), list_files(root)
     written, outdated = read_manifest(folder / MANIFEST), []
     contents = {name: convert_file(root, Copy(sources, name, files)) for name in files}
     if sources.chapters:
-        contents[CONTENTS] = format_contents(sources)
+        contents[CONTENTS] = format_contents(sources, files)
     for name, content in contents.items():
         current, present = hashlib.sha256(content).hexdigest(), hash_file(folder / name)
         if present in (None, current, written.get(name)):

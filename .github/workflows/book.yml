@@ -1,7 +1,5 @@
 # Publish the book: its pages, and the notebooks that their buttons open, go to the branch gh-pages.
-# Once, in the repository's settings: Pages, "Deploy from a branch", gh-pages.
-# A repository with book/coursework/masters holds the solutions and must stay private. Publish from the copy that
-# `dqlab public-copy` writes: this workflow runs there unchanged.
+# CONTRIBUTING.md, "Publish the site", has the steps. A repository with the masters publishes nothing.
 name: Book
 
 on:
@@ -17,16 +15,37 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      publish: ${{ steps.masters.outputs.publish }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          sparse-checkout: book/coursework
+      - name: Look for solutions
+        id: masters
+        env:
+          PRIVATE: ${{ github.event.repository.private }}
+        run: |
+          if [ ! -d book/coursework/masters ]; then
+            echo "publish=true" >> "$GITHUB_OUTPUT"
+          elif [ "$PRIVATE" = true ]; then
+            echo "::notice::This repository contains the solutions, and publishes nothing."
+          else
+            echo "::warning::This public repository contains the solutions. Make it private, and publish the copy that dqlab public-copy writes."
+          fi
+
   publish:
+    needs: check
+    if: needs.check.outputs.publish == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 60
     env:
       DQLAB_PAGES_BRANCH: gh-pages # the launch buttons open the notebooks there
     steps:
       - uses: actions/checkout@v6
-      - name: Warn if the solutions are public
-        if: ${{ !github.event.repository.private && hashFiles('book/coursework/masters/*.ipynb') != '' }}
-        run: echo "::warning::This public repository contains the solutions. Make it private, and publish the copy that dqlab public-copy writes."
       - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
@@ -35,7 +54,9 @@ jobs:
           path: ~/.cache/dqlab
           key: book-${{ github.sha }}
           restore-keys: book-
-      - run: make site # it gets Pyodide with the npm that the runner has
+      - run: make site URL="$SITE_URL" # it gets Pyodide with the npm that the runner has
+        env:
+          SITE_URL: ${{ vars.DQLAB_SITE_URL }} # only for a custom domain
       # Never rewrite the branch: the JupyterHub button (nbgitpuller) merges it into every reader's copy.
       - name: Commit the site on top of the branch
         working-directory: _build/site
@@ -47,6 +68,9 @@ jobs:
           if [ -n "$published" ]; then
             git fetch --quiet --depth=1 "$REMOTE" "refs/heads/$DQLAB_PAGES_BRANCH"
             git update-ref HEAD FETCH_HEAD
+            if git cat-file -e HEAD:CNAME 2>/dev/null; then # GitHub stores a custom domain there
+              git show HEAD:CNAME > CNAME
+            fi
           fi
           git add --all
           git -c user.name=github-actions -c user.email=github-actions@users.noreply.github.com \

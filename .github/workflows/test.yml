@@ -1,3 +1,5 @@
+# For those who develop dqlab. In a private repository these jobs cost money, so they run only when started by hand,
+# or where the repository's variable DQLAB_TESTS is true.
 name: Test
 
 on:
@@ -14,7 +16,7 @@ permissions:
 
 jobs:
   test:
-    if: github.event_name == 'pull_request' || (github.event_name == 'push' && github.ref_type == 'branch')
+    if: vars.DQLAB_TESTS == 'true' && (github.event_name == 'pull_request' || (github.event_name == 'push' && github.ref_type == 'branch'))
     strategy:
       fail-fast: false
       matrix:
@@ -30,6 +32,7 @@ jobs:
       - run: .ci/run ${{ matrix.target }} # installs what the machine lacks first
 
   lowest-versions:
+    if: github.event_name == 'workflow_dispatch' || vars.DQLAB_TESTS == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -41,7 +44,7 @@ jobs:
       - run: python .ci/lowest.py --smoke
 
   test-all:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
+    if: github.event_name == 'workflow_dispatch' || (vars.DQLAB_TESTS == 'true' && (github.event_name == 'schedule' || github.ref_type == 'tag'))
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:
@@ -53,6 +56,7 @@ jobs:
       - run: .ci/run test-all
 
   library:
+    if: github.event_name == 'workflow_dispatch' || vars.DQLAB_TESTS == 'true'
     strategy:
       fail-fast: false
       matrix:
@@ -76,6 +80,7 @@ jobs:
       - run: python -m pytest -q -n auto --noconftest tests/repo/test_smoke.py tests/algorithms/test_run_limits.py
 
   course:
+    if: github.event_name == 'workflow_dispatch' || vars.DQLAB_TESTS == 'true'
     strategy:
       fail-fast: false
       matrix:

@@ -1,31 +1,24 @@
-"""Buttons that open a page's notebook on Binder, Colab or a JupyterHub, and one to suggest an edit: all from the line ``repository:`` in `_config.yml`.
+"""Buttons that open a page's notebook on Binder, Colab or a JupyterHub, and one to suggest an edit.
 
 If the site is pushed to a branch, which ``DQLAB_PAGES_BRANCH`` names, they open the readers' editions there.
-Otherwise they open the configured branch: the readable copies in `course/` if it has them, or else the sources.
+Otherwise they open the repository's branch: the readable copies in `course/` if it has them, or else the sources.
 """
 
 from __future__ import annotations
 
 import os
-import re
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote, urlencode
 
-import yaml
 from docutils import nodes
 from sphinx.application import Sphinx
 from sphinx.config import Config
 
-CONFIG = Path(__file__).resolve().parents[2] / "_config.yml"
+from dqlab.grading.handing_out.repository import Repository, find_repository
+
+ROOT = Path(__file__).resolve().parents[2]
 OF_JUPYTER_BOOK = "https://github.com/executablebooks/jupyter-book"  # what it takes where a configuration names none
-GITHUB = re.compile(r"https://github\.com/([\w.-]+)/([\w.-]+?)(?:\.git)?/?")
-
-
-def repository(options: dict[str, Any]) -> tuple[str, str] | None:
-    """Owner and name of the repository that the configuration names; None where it names none on GitHub."""
-    found = GITHUB.fullmatch(options.get("repository_url") or "")
-    return (found[1], found[2]) if found else None
 
 
 def switch_on(app: Sphinx, config: Config) -> None:
@@ -33,21 +26,19 @@ def switch_on(app: Sphinx, config: Config) -> None:
     options = config.html_theme_options
     if options.get("repository_url") == OF_JUPYTER_BOOK:
         del options["repository_url"]
+    repository = find_repository(ROOT)
+    if repository and repository.on_github:
+        options["repository_url"] = repository.url
+        options["repository_branch"] = repository.branch  # Jupyter Book's default is "master"
     options["use_edit_page_button"] = bool(options.get("repository_url"))
 
 
-def read_source_branch() -> str | None:
-    """Return the branch in `_config.yml`. The theme's options would say "master" where none is configured."""
-    branch = (yaml.safe_load(CONFIG.read_text(encoding="utf-8")).get("repository") or {}).get("branch")
-    return str(branch) if branch else None
-
-
-def places(owner: str, name: str, page: str, pages_branch: str = "") -> list[dict[str, str]]:
+def places(owner: str, name: str, page: str, source_branch: str, pages_branch: str = "") -> list[dict[str, str]]:
     """The buttons for the notebook of a page."""
-    branch = pages_branch or read_source_branch()
+    branch = pages_branch or source_branch
     ref = quote(branch or "HEAD", safe="")
     copy = f"course/{page.removeprefix('book/')}.ipynb"
-    source = copy if (CONFIG.parent / copy).is_file() else f"{page}.ipynb"
+    source = copy if (ROOT / copy).is_file() else f"{page}.ipynb"
     notebook = quote(f"_sources/{page}.ipynb" if pages_branch else source)
     pull = {"repo": f"https://github.com/{owner}/{name}", "urlpath": f"lab/tree/{name}/{notebook}"}
     if branch:
@@ -81,10 +72,11 @@ def add_buttons(
     app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: nodes.document
 ) -> None:
     """Where a page has a notebook."""
-    found = repository(app.config.html_theme_options)
+    options = app.config.html_theme_options
+    found = Repository(options.get("repository_url") or "").on_github
     if found and doctree and Path(app.env.doc2path(pagename)).suffix == ".ipynb":
         group = {"type": "group", "tooltip": "Run this notebook", "icon": "fas fa-rocket", "label": "launch-buttons"}
-        buttons = places(*found, pagename, app.config.dqbook_pages_branch)
+        buttons = places(*found, pagename, options["repository_branch"], app.config.dqbook_pages_branch)
         context["header_buttons"].insert(0, {**group, "buttons": buttons})
 
 

@@ -1,7 +1,8 @@
 """Get Pyodide, NumPy and the editor for the browser, and put the first two into the site.
 
 npm and pip download the pinned archives by package name, so the user's own registry settings apply. An archive is used
-only if its SHA-256 is the pinned one. Without them the book is built all the same, and its cells have no buttons.
+only if its SHA-256 is the pinned one. Without them the book is built all the same, and its cells have no buttons;
+`make site` refuses such a book.
 """
 
 from __future__ import annotations
@@ -42,10 +43,10 @@ PYODIDE = Archive(
     "pyodide@314.0.8",
 )
 NUMPY = Archive(
-    "numpy-2.6.0rc1-cp314-cp314-pyemscripten_2026_0_wasm32.whl",
-    "e716de8a724cf127b8a0accf200d13cc1f985021dfa99894085ea60c16755da8",
+    "numpy-2.6.0-cp314-cp314-pyemscripten_2026_0_wasm32.whl",
+    "25d2d483a1f15de63ea4a840f2ba0995bcf6e752a51394d67d3460632022a7fc",
     "pip",
-    "numpy==2.6.0rc1",
+    "numpy==2.6.0",
 )
 EDITOR = [Archive(one.filename, one.sha256, "npm", f"{one.package}@{one.version}") for one in editor_files.PACKAGES]
 # With these a tool downloads into the current folder.

@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 import zipfile
 from types import SimpleNamespace
 
@@ -37,8 +38,10 @@ def built(tmp_path):
     (html / "index.html").write_text("<html></html>")
     notebook = nbformat.v4.new_notebook(
         cells=[
-            nbformat.v4.new_markdown_cell("# One\n[Two](../../../book/part/two.html)"),
-            nbformat.v4.new_code_cell("import dqlab"),
+            nbformat.v4.new_markdown_cell(
+                "# One\n[Two](../../../book/part/two.html) [Guide](../guide.md#a) [Other](https://example.org/a.md)"
+            ),
+            nbformat.v4.new_code_cell("import dqlab", id="dqlab"),
         ]
     )
     nbformat.write(notebook, html / "_sources" / "book" / "part" / "one.ipynb")
@@ -46,62 +49,84 @@ def built(tmp_path):
 
 
 @pytest.fixture
-def online(built, monkeypatch):
-    for name in ("READTHEDOCS_CANONICAL_URL", "GITHUB_REPOSITORY"):
+def root(tmp_path, monkeypatch):
+    """A public copy without a remote, outside any workflow."""
+    for name in ("READTHEDOCS_CANONICAL_URL", "GITHUB_REPOSITORY", "GITHUB_SERVER_URL", "GITHUB_SHA", "GITHUB_REF"):
         monkeypatch.delenv(name, raising=False)
+    shutil.copytree(ROOT / ".binder", tmp_path / ".binder")
+    monkeypatch.setattr(launch, "ROOT", tmp_path)
+    return tmp_path
+
+
+@pytest.fixture
+def online(built, root, monkeypatch):
     module = script("online")
+    monkeypatch.setattr(module, "ROOT", root)
     monkeypatch.setattr(module, "BUILT", built)
     monkeypatch.setattr(module, "SITE", built.parent / "site")
     return module
 
 
-def test_the_folder_for_a_host(online, monkeypatch):
-    monkeypatch.setattr(online, "settings", dict)
+def test_the_folder_for_a_host(online):
     assert online.make("https://example.org/sub") == "https://example.org/sub/"
     assert (online.SITE / ".nojekyll").is_file() and "does not exist" in (online.SITE / "404.html").read_text()
     places = re.findall("<loc>(.*?)</loc>", (online.SITE / "sitemap.xml").read_text())
     assert places == ["https://example.org/sub/book/intro.html", "https://example.org/sub/book/part/one.html"]
     page = (online.SITE / "book" / "intro.html").read_text()
     assert f'<link rel="canonical" href="{places[0]}" />' in page and "https://example.org/sub/_static/card.png" in page
+    text = nbformat.read(online.SITE / "_sources/book/part/one.ipynb", 4).cells[0].source
+    links = re.findall(r"\(https://example.org/(.*?)\)", text)
+    assert links == ["sub/book/part/two.html", "sub/book/guide.html#a", "a.md"]
     assert not (online.SITE / ".binder").exists()
     assert online.make() == "http://localhost:8000/", "made again, over the folder that is there"
 
 
 def test_published_notebooks_install_what_they_need(online, monkeypatch):
-    monkeypatch.setattr(online, "settings", lambda: {"url": REPOSITORY})
+    monkeypatch.setenv("GITHUB_REPOSITORY", "you/dqlab")
     assert online.make() == "https://you.github.io/dqlab/"
     cells = nbformat.read(online.SITE / "_sources" / "book" / "part" / "one.ipynb", as_version=4).cells
-    assert [cell.cell_type for cell in cells] == ["markdown", "code", "code"]
+    assert [cell.cell_type for cell in cells] == ["markdown", "code"]
     assert "(https://you.github.io/dqlab/book/part/two.html)" in cells[0].source
-    assert f"git+{REPOSITORY}" in cells[1].source
+    assert f"git+{REPOSITORY}" in cells[1].source and f'install-kernels "{REPOSITORY}"' in cells[1].source
     needs = yaml.safe_load((online.SITE / ".binder" / "environment.yml").read_text())["dependencies"]
-    assert needs[-1]["pip"][-1] == f"dqlab @ git+{REPOSITORY}"
-    assert "dqlab precompile" in (online.SITE / ".binder" / "postBuild").read_text()
+    assert needs[-1]["pip"][-1] == f"dqlab[book,cluster,grading] @ git+{REPOSITORY}"
+    assert f"install-kernels {REPOSITORY} || true" in (online.SITE / ".binder" / "postBuild").read_text()
+
+
+def test_an_owners_own_site_has_no_path(online, monkeypatch):
+    monkeypatch.setenv("GITHUB_REPOSITORY", "You/you.github.io")
+    assert online.make() == "https://you.github.io/"
+
+
+def test_no_site_is_written_without_pyodide(online, monkeypatch):
+    monkeypatch.setattr("sys.argv", ["online.py"])
+    with pytest.raises(SystemExit, match="no Run buttons"):
+        online.main()
+    assert not online.SITE.exists()
 
 
 @pytest.mark.parametrize("builder, revision", [("", "course"), ("You/dqlab", "abc123"), ("you/private", "course")])
 def test_published_notebooks_install_the_version_of_the_pages(online, monkeypatch, builder, revision):
-    monkeypatch.setattr(online, "settings", lambda: {"url": REPOSITORY, "branch": "course"})
+    (online.ROOT / "_config.yml").write_text(f"repository: {{url: '{REPOSITORY}', branch: course}}")
     monkeypatch.setenv("GITHUB_REPOSITORY", builder)
     monkeypatch.setenv("GITHUB_SHA", "abc123")
     online.make()
     for name in ("_sources/book/part/one.ipynb", ".binder/environment.yml"):
-        assert f"dqlab @ git+{REPOSITORY}@{revision}" in (online.SITE / name).read_text()
+        assert f" @ git+{REPOSITORY}@{revision}" in (online.SITE / name).read_text()
 
 
-@pytest.mark.parametrize("line, ref", [("repository: {branch: term/2027}", "term%2F2027"), ("title: x", "HEAD")])
-def test_buttons_open_the_sources_where_no_branch_holds_the_site(tmp_path, monkeypatch, line, ref):
-    monkeypatch.setattr(launch, "CONFIG", tmp_path / "_config.yml")
-    launch.CONFIG.write_text(line)
-    binder, hub = launch.places("you", "dqlab", "book/part/one")
+@pytest.mark.parametrize("branch, ref", [("term/2027", "term%2F2027"), ("", "HEAD")])
+def test_buttons_open_the_sources_where_no_branch_holds_the_site(root, branch, ref):
+    binder, hub = launch.places("you", "dqlab", "book/part/one", branch)
     assert binder["url"].endswith(f"/you/dqlab/{ref}?urlpath=lab/tree/book/part/one.ipynb")
     assert "lab/tree/dqlab/book/part/one.ipynb" in unslashed(hub["javascript"])
     assert re.findall(r"branch=([^&']*)", hub["javascript"]) == ([] if ref == "HEAD" else [ref])
 
 
 @pytest.mark.parametrize("address", [None, REPOSITORY, f"{REPOSITORY}.git"])
-def test_one_line_switches_all_buttons_on(address):
-    options = {"repository_url": address or launch.OF_JUPYTER_BOOK}
+def test_a_repository_switches_all_buttons_on(root, address):
+    (root / "_config.yml").write_text(json.dumps({"repository": {"url": address}}))
+    options = {"repository_url": launch.OF_JUPYTER_BOOK}
     app = SimpleNamespace(
         config=SimpleNamespace(html_theme_options=options, dqbook_pages_branch="gh-pages"),
         env=SimpleNamespace(doc2path=lambda name: f"{name}.ipynb"),
@@ -124,13 +149,6 @@ def unslashed(text):
     return text.replace("%2F", "/")
 
 
-def test_the_configuration_has_the_line_and_no_repository():
-    text = (ROOT / "_config.yml").read_text(encoding="utf8")
-    line = re.search(r"^# (repository: .*)$", text, flags=re.M)[1]
-    assert launch.GITHUB.fullmatch(yaml.safe_load(line)["repository"]["url"])
-    assert "repository" not in yaml.safe_load(text)
-
-
 def test_workflows_run_commands_that_exist():
     makefile = (ROOT / "Makefile").read_text(encoding="utf8")
     files = [*(ROOT / ".github" / "workflows").glob("*.yml"), ROOT / ".readthedocs.yaml"]
@@ -147,10 +165,10 @@ def test_the_zip_file_is_the_book(built, monkeypatch):
     module = script("take_along")
     monkeypatch.setattr(module, "BUILT", built)
     monkeypatch.setattr(module, "ZIP", built.parent / "book.zip")
-    first = module.make_zip().read_bytes()
+    first = module.make_zip(module.BUILT, module.ZIP).read_bytes()
     with zipfile.ZipFile(module.ZIP) as file:
         assert {"dqlab/index.html", "dqlab/book/part/one.html"} <= set(file.namelist())
-    assert module.make_zip().read_bytes() == first
+    assert module.make_zip(module.BUILT, module.ZIP).read_bytes() == first
 
 
 def test_joined_pages_keep_their_links(built, monkeypatch):

@@ -12,6 +12,7 @@ import pytest
 
 from dqlab.grading import assignments, guard, masters, notebooks
 from dqlab.grading.handing_out import install_cell
+from tests.conftest import ROOT
 from tests.support.book import script
 from tests.support.checkout import Checkout
 from tests.support.tiny import tiny
@@ -32,6 +33,9 @@ def run_cell(specs, address=ADDRESS, status=0):
     find_spec = importlib.util.find_spec
 
     def record(command, **options):
+        if command[1:3] == ["-m", "dqlab.command"]:
+            calls.append(command[3:])
+            return subprocess.CompletedProcess(command, 1, "", "no wheel fits")
         assert command[:5] == [sys.executable, "-m", "pip", "install", "--quiet"]
         calls.append(command[5:])
         return subprocess.CompletedProcess(command, status, "", "repository not found")
@@ -49,8 +53,15 @@ def test_nothing_happens_where_all_is_installed(capsys):
 
 
 @pytest.mark.parametrize("spec", [None, ModuleSpec("dqlab", None, is_package=True)], ids=["absent", "a plain folder"])
-def test_the_library_comes_from_the_address(spec):
-    assert run_cell({"dqlab": spec}) == [[f"git+{ADDRESS}"]]
+def test_the_library_comes_from_the_address_even_without_kernels(spec, capsys):
+    assert run_cell({"dqlab": spec}) == [[f"git+{ADDRESS}"], ["install-kernels", ADDRESS]]
+    assert "no wheel fits\nDone." in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("release", ["0.4", "0.5"])
+def test_the_cells_of_earlier_releases_are_recognised(release):
+    content = (ROOT / f"tests/compat/stored/release-{release}/grades/submissions/ada.ipynb").read_bytes()
+    assert install_cell.ID in [cell.id for cell in notebooks.read(content.replace(b"page-install", b"3f2a9c1e"))]
 
 
 def test_the_checker_needs_no_address_and_leaves_the_widgets_alone():
@@ -82,7 +93,7 @@ def test_the_site_only_fills_in_the_address(products, tmp_path):
     path.parent.mkdir()
     path.write_bytes(products["book/coursework/tiny.ipynb"])
     expected = path.read_text("utf8").replace(r"address=\"\"", rf"address=\"{ADDRESS}\"")
-    script("online").install_first(tmp_path, ADDRESS, "https://example.org/")
+    script("online").install_first(tmp_path, ADDRESS)
     assert ADDRESS in expected and json.loads(path.read_bytes()) == json.loads(expected)
 
 

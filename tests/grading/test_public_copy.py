@@ -132,3 +132,11 @@ def test_assignments_install_from_the_configured_repository(private, public):
         assert nbformat.read(public / name, 4).cells[1].source.endswith('(address="https://example.org/course@main")')
     commit(private, {"_config.yml": "repository: https://example.org/course"})
     assert "expected YAML with repository" in copy(private, public, status=1)
+
+
+def test_without_a_configured_repository_the_address_is_the_copys_remote(private, public):
+    commit(public, {"notes.txt": ""})
+    run_git(public, "remote", "add", "origin", "https://me:token@example.org/course.git")
+    assert "names no repository" not in copy(private, public)
+    cell = nbformat.read(public / "book/coursework/tiny.ipynb", 4).cells[1]
+    assert cell.source.endswith('(address="https://example.org/course")')

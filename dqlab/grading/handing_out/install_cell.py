@@ -1,15 +1,17 @@
-"""The cell of every handed-out notebook that installs dqlab and otter-grader where they are missing.
+"""The cell of every handed-out notebook that installs dqlab and its compiled kernels where dqlab is missing.
 
-It is plain Python, because the grader removes shell commands and remarks on them. otter-grader is installed without its
-dependencies, which would replace Colab's ipywidgets; the cell lists those that the visible tests import.
+In an assignment it is plain Python, because the grader removes shell commands and remarks on them. There it also
+installs otter-grader, without its dependencies, which would replace Colab's ipywidgets; the cell lists those that the
+visible tests import.
 """
 
+import hashlib
 import json
 import re
-from pathlib import Path
 
 import nbformat
-import yaml
+
+from ..._book.notebook import MARK
 
 ID = "page-install"
 SOURCE = """\
@@ -23,7 +25,8 @@ def _install(address):
         return not getattr(importlib.util.find_spec(name), "origin", None)
 
     steps = []
-    if is_missing("dqlab"):
+    needs_library = is_missing("dqlab")
+    if needs_library:
         if not address:
             raise RuntimeError(
                 "dqlab is not installed. On your own computer, choose the kernel .venv. "
@@ -40,12 +43,27 @@ def _install(address):
         done = subprocess.run(command, input="", capture_output=True, text=True)
         if done.returncode:
             raise RuntimeError(f"The installation failed:\\n{done.stderr}")
+    if needs_library:  # If this step fails, dqlab compiles on first use.
+        command = [sys.executable, "-m", "dqlab.command", "install-kernels", address]
+        done = subprocess.run(command, input="", capture_output=True, text=True)
+        print((done.stdout + done.stderr).strip())
     if steps:
         importlib.invalidate_caches()
         print("Done. If an import fails below, restart the kernel and run again.")
 
 
 _install(address="")"""
+CHAPTER_SOURCE = """\
+# This installs dqlab and its compiled kernels where it is missing, as on Colab.
+import importlib.util
+import sys
+
+if not all(getattr(importlib.util.find_spec(name), "origin", None) for name in ("dqlab", "myst_nb")):
+    %pip install -q "dqlab @ git+{address}" myst-nb
+    !"{{sys.executable}}" -m dqlab.command install-kernels "{address}"
+    importlib.invalidate_caches()"""
+# SHA-256 of the cell of dqlab 0.4 and 0.5, without its call. Students may still hand it in.
+_RELEASED = {"4d960b21120a53b1086d38ae6fe9ff362e5ee0e0d9a063cc9d0e191133832798"}
 _CALL = re.compile(r'^_install\(address="[^"\n]*"\)$', re.MULTILINE)
 
 
@@ -62,30 +80,20 @@ def format_source(address: str) -> str:
 
 
 def is_unchanged(source: str) -> bool:
-    """Whether code is that of the cell, with any address."""
-    return _CALL.sub("", source.strip()) == _CALL.sub("", SOURCE)
+    """Whether code is that of the cell, of this or an earlier release, with any address."""
+    code = _CALL.sub("", source.strip())
+    return code == _CALL.sub("", SOURCE) or hashlib.sha256(code.encode(errors="replace")).hexdigest() in _RELEASED
 
 
 def fill_address(content: bytes, address: str) -> bytes:
-    """A notebook file with the address in its install cell. A file without that cell is returned as it is."""
-    if f'"id": "{ID}"'.encode() not in content:
+    """An assignment or a reader's chapter that installs from the address. Other files are returned as they are."""
+    if not any(f'"id": "{name}"'.encode() in content for name in (ID, MARK)):
         return content
     notebook = json.loads(content)
     for cell in notebook["cells"]:
         if cell.get("id") == ID:
             cell["source"] = format_source(address).splitlines(keepends=True)
+        elif cell.get("id") == MARK:  # it could only say what is missing
+            source = CHAPTER_SOURCE.format(address=address)
+            cell.update(id="install", metadata={}, source=source.splitlines(keepends=True))
     return (json.dumps(notebook, indent=1, ensure_ascii=False) + "\n").encode()
-
-
-def read_address(root: Path) -> str:
-    """The repository and branch that `_config.yml` names, as pip takes them; "" if it names none."""
-    path = root / "_config.yml"
-    if not path.is_file():
-        return ""
-    try:
-        repository = (yaml.safe_load(path.read_text(encoding="utf8")) or {}).get("repository") or {}
-        url = (repository.get("url") or "").rstrip("/")
-    except (yaml.YAMLError, AttributeError):
-        raise ValueError(f'{path}: expected YAML with repository: {{url: "https://...", branch: main}}') from None
-    branch = repository.get("branch")
-    return f"{url}@{branch}" if url and branch else url

@@ -10,9 +10,9 @@ from typing import NamedTuple
 
 from .. import masters
 from ..handing_out import install_cell
+from ..handing_out.repository import MASTERS, read_configured, read_origin
 from . import leaks
 
-MASTERS = "book/coursework/masters"
 PRIVATE = (f"{MASTERS}/", "tests/coursework/")
 # Other folders may hold submissions and marks, so they are left out even if git tracks them.
 FOLDERS = (".binder", ".ci", ".github", "benchmarks", "book", "dqlab", "tests")
@@ -23,8 +23,8 @@ ROOT_FILES = (
 NOTEBOOKS = "course"
 MANIFEST = ".public-copy.json"
 NO_ADDRESS = (
-    "_config.yml names no repository, so on Colab the assignments will ask students for its address. "
-    "Set the line `repository:` to the public repository, and run this command again."
+    "The copy has no git remote with a web address and _config.yml names no repository, so the notebooks in course/ "
+    "cannot install dqlab. Give the copy its remote `origin`, or set `repository:`, and run this command again."
 )
 
 
@@ -39,8 +39,8 @@ def write_public_copy(root: Path, target: Path) -> Summary:
     """Copy the files that git tracks in `root`, without the private ones, into `target`.
 
     The copy also gets the folder ``course``: chapters and assignments that read well without a built book. An earlier
-    copy is updated in place, so its git history continues. The assignments install dqlab from the repository that
-    ``_config.yml`` names; a warning is printed if it names none.
+    copy is updated in place, so its git history continues. The notebooks install dqlab from the repository that
+    ``_config.yml`` names, or else from the remote ``origin`` of `target`; a warning is printed if there is neither.
 
     Raises
     ------
@@ -55,17 +55,17 @@ def write_public_copy(root: Path, target: Path) -> Summary:
     files = {name: (root / name).read_bytes() for name in tracked if _is_source(name)} | _render_notebooks(
         root, tracked
     )
-    address = install_cell.read_address(root)
+    repository = read_configured(root) or read_origin(target)
     for name in files:
-        if name.startswith(("book/", f"{NOTEBOOKS}/")) and name.endswith(".ipynb"):
-            files[name] = install_cell.fill_address(files[name], address)
+        if repository and name.startswith(("book/", f"{NOTEBOOKS}/")) and name.endswith(".ipynb"):
+            files[name] = install_cell.fill_address(files[name], repository.address)
     previous = _read_manifest(target)
     _check_overwrites(target, files, previous)
     others = {name: (target / name).read_bytes() for name in _list_target(target) if name not in previous}
     if found := leaks.find_leaks(others | files, secrets):
         raise ValueError("\n  ".join(["Nothing was written. Remove these files, or move them to " + MASTERS, *found]))
     _write_files(root, target, files, previous)
-    if not address:
+    if not repository:
         print(NO_ADDRESS, file=sys.stderr)
     untracked = [name for name in _list_files(root, "--others") if _is_source(name) and not name.startswith(PRIVATE)]
     return Summary(len(files), sorted([*untracked, *(name for name in tracked if name not in files)]))

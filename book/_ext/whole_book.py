@@ -1,0 +1,41 @@
+"""Refuse a shortened table of contents, before it causes hundreds of broken references."""
+
+import re
+import sys
+from pathlib import Path
+
+from dqlab._book.outputs import STORED
+
+NAMES_SHOWN = 3
+ADVICE = """\
+Keep the book whole: its pages refer to each other, and the exams cite chapters by number.
+To teach a part, restore _toc.yml and add the page book/our-course.md, with your name, dates and links.
+See "Teach a part of the book" in book/instructors.md. If you have renamed a chapter, run make freeze."""
+
+
+def list_pages(root: Path) -> set[str]:
+    """List the pages in `_toc.yml`, relative to `book` and without suffixes."""
+    toc = re.sub(r"#.*", "", (root / "_toc.yml").read_text(encoding="utf-8"))
+    return set(re.findall(r"book/([\w/-]+)", toc))
+
+
+def list_required(root: Path) -> set[str]:
+    """List the chapters that have stored outputs and the assignments of the syllabi. Drafts are neither."""
+    stored = root / STORED
+    names = {path.relative_to(stored).with_suffix("").as_posix() for path in stored.glob("*/*.json")}
+    guide = root / "book" / "instructors.md"
+    if guide.is_file():
+        linked = re.findall(r"\]\((coursework/[\w-]+)\.ipynb", guide.read_text(encoding="utf-8"))
+        names.update(name for name in linked if (root / "book" / f"{name}.ipynb").is_file())
+    return names
+
+
+def require_whole_book(root: Path) -> None:
+    """Exit with advice if `_toc.yml` leaves out a chapter or an assignment."""
+    missing = sorted(list_required(root) - list_pages(root))
+    if not missing:
+        return
+    names = ", ".join(f"book/{name}" for name in missing[:NAMES_SHOWN])
+    if len(missing) > NAMES_SHOWN:
+        names += f" and {len(missing) - NAMES_SHOWN} more"
+    sys.exit(f"_toc.yml leaves out {names}.\n{ADVICE}")
