@@ -85,6 +85,7 @@ parts:
       - file: book/appendix/bibliography
       - file: book/appendix/design
       - file: book/appendix/authors
+      - file: book/appendix/kernels
       - file: book/appendix/speed
       - file: book/appendix/real-models
       - file: book/appendix/standings

@@ -3,12 +3,21 @@
 The public copy has no masters to run, and a student's notebook stops at its first missing answer.
 """
 
-import numpy as np
-
 import dqlab as dq
+import numpy as np
+from my_quantizer import MyQuantizer
 
-# Differential quantization sends real messages. Powers of two are packed by other kernels than the rest.
-for levels in (2, 3, 4, 16, 256, 1024):
-    quantizer = dq.quantizers.UniformScalar(levels, 16)
-    message = dq.quantizers.send(quantizer, np.full(16, 0.1), 1.0, dq.stream(0, "kernels"), outside="clip")
+DIM = 100
+vector = np.full(DIM, 0.01)
+rng = dq.stream(0, "kernels")
+
+# Powers of two, and alphabets above 256, are packed by kernels of their own.
+scalar = [dq.quantizers.UniformScalar(levels, DIM) for levels in (3, 16, 1024)]
+random = [dq.quantizers.CoordinateUniform(2.0, levels, DIM) for levels in (4, 5)]
+for quantizer in [*scalar, *random, dq.quantizers.RATQ(1.0, DIM)]:
+    message = dq.quantizers.send(quantizer, vector, 1.0, rng, outside="clip")
     dq.quantizers.receive(quantizer, message, 1.0)
+
+# The challenge's first entry.
+entry = MyQuantizer(DIM, 1.0)
+entry.decode(entry.encode(vector, rng))
