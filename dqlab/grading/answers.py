@@ -72,15 +72,15 @@ def find(cells, questions, beside=None):
 
 def _added(cell, question):
     """What a student has written into the question's own cell. In an older edition's cell, only the text below the question is theirs."""
-    asked = {line.strip() for line in question.prompt.splitlines()} - {""}
+    asked = {released.normalize(line) for line in question.prompt.splitlines()} - {""}
     lines = cell.source.splitlines()
-    earlier = {line.strip() for line in lines if released.has_line(question.name, line)}
+    earlier = {released.normalize(line) for line in lines if released.has_line(question.name, line)}
     if any(len(line.split()) > 3 for line in earlier - asked):  # a short line, such as $$, may be the student's
         asked = earlier
-    elif not asked <= {line.strip() for line in lines}:
-        known = [place for place, line in enumerate(lines) if line.strip() in asked]
+    elif not asked <= {released.normalize(line) for line in lines}:
+        known = [place for place, line in enumerate(lines) if released.normalize(line) in asked]
         lines = lines[known[-1] + 1 :] if known else []
-    return cell._replace(source="\n".join(line for line in lines if line.strip() not in asked).strip())
+    return cell._replace(source="\n".join(line for line in lines if released.normalize(line) not in asked).strip())
 
 
 def prepare_cell(cell: Cell) -> dict[str, Any]:

@@ -67,3 +67,10 @@ def test_an_answer_inside_an_earlier_question_is_found_without_cell_ids(grader):
         cell._replace(id="", source=cell.source + f"\n{PROOF}" * (cell.id == "q3b-text")) for cell in fill_in(EARLIER)
     ]
     assert answers.find(cells, grader.questions)["q3b"][0]["source"] == PROOF
+
+
+def test_the_absolute_links_of_a_published_question_are_no_answer():
+    prompt = "**Question 2.** Why?\nSee [the guide](student-guide.md)."
+    question = autograder.Question("q2", 4, True, False, (), prompt, "")
+    published = prompt.replace("student-guide.md", "https://example.org/student-guide.html")
+    assert answers.find([notebooks.Cell("markdown", published)], [question]) == {"q2": []}
