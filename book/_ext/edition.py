@@ -18,6 +18,7 @@ from sphinx.util import logging
 from dqlab._book import markdown
 from dqlab._book.notebook import MARK, convert_chapter
 from dqlab._book.outputs import map_outputs, read_values
+from dqlab._book.sections import mark_sections
 from dqlab._book.still import add_outputs
 
 LOGGER = logging.getLogger(__name__)
@@ -60,9 +61,10 @@ def is_fresh(target: Path, page: Path) -> bool:
 
 def make(notebook: NotebookNode, page: Page, outputs: Path) -> NotebookNode:
     """The edition of a chapter, given its page and the file with its outputs."""
-    edition = convert_chapter(notebook, page, NOTE.format(page=page.link("")))
-    add_outputs(edition, map_outputs(notebook, outputs))
-    return nbformat.from_dict(edition)
+    by_cell = map_outputs(notebook, outputs)
+    edition = convert_chapter(notebook, page, NOTE.format(page=page.link("")), by_cell)
+    add_outputs(edition, by_cell)
+    return nbformat.from_dict(mark_sections(edition))
 
 
 def setup(app: Sphinx) -> None:

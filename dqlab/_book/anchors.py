@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from .notebook import LABEL_ID, Json
+from .sections import is_collapsed
 
 ANCHOR = "<!-- Links lead here. -->"
 
@@ -29,7 +30,7 @@ def split_target(cell: Json) -> list[Json]:
     source = "".join(cell["source"])
     anchor = cell | {"metadata": {}, "source": ANCHOR}
     text = cell | {"id": f"text-{label}"}
-    if not source.startswith("#") or cell["metadata"].get("jp-MarkdownHeadingCollapsed"):
+    if not source.startswith("#") or is_collapsed(cell):
         return [anchor, text]
     heading, _, body = source.partition("\n")
     cells = [cell | {"id": f"title-{label}", "source": heading}, anchor]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection
 
 from .copies import encode_notebook
 from .sources import Sources
@@ -13,18 +14,20 @@ OPENING = "# Contents\n\nOpen a chapter, and run its cells in order. These are y
 KERNEL = {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"}
 
 
-def format_contents(sources: Sources) -> bytes:
-    """Return a notebook with a numbered link to every chapter, under the headings of the parts."""
+def format_contents(sources: Sources, files: Collection[str] = ()) -> bytes:
+    """Return a notebook with links to every chapter, and to the assignments among `files`, part by part."""
     toc = (sources.folder.parent / "_toc.yml").read_text(encoding="utf-8")
     _, *pieces = PART.split(toc)
     sections = [OPENING]
     for caption, entries in zip(pieces[::2], pieces[1::2], strict=True):
-        files = {f"{name}.ipynb" for name in re.findall(r"file: *book/(\S+)", entries)}
+        names = [f"{name}.ipynb" for name in re.findall(r"file: *book/(\S+)", entries)]
         links = [
             f"{number}. [{sources.read_title(name)}]({name})"
             for number, name in enumerate(sources.chapters, 1)
-            if name in files
+            if name in names
         ]
+        assignments = [name for name in names if name in files and name not in sources.chapters]
+        links += [f"- [{sources.read_title(name)}]({name})" for name in assignments]
         if links:
             sections += [f"## {caption}", "\n".join(links)]
     cell = {"cell_type": "markdown", "id": "contents", "metadata": {}, "source": "\n\n".join(sections)}

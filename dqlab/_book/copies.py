@@ -12,6 +12,7 @@ from .bibliography import format_authors, format_bibliography
 from .markdown import Converter
 from .notebook import LABEL_ID, Json, convert_chapter
 from .outputs import map_outputs
+from .sections import mark_sections
 from .sources import Sources
 from .still import add_outputs
 
@@ -50,13 +51,14 @@ class Copy(Converter):
 
     def encode_chapter(self, source: Json) -> bytes:
         """Convert a chapter, with its outputs, its number and an anchor for every label that is linked to."""
-        notebook = convert_chapter(source, self, NOTE)
-        if file := self.sources.find_outputs(self.name):
-            add_outputs(notebook, map_outputs(source, file))
+        file = self.sources.find_outputs(self.name)
+        outputs = map_outputs(source, file) if file else {}
+        notebook = convert_chapter(source, self, NOTE, outputs)
+        add_outputs(notebook, outputs)
         number = self.sources.chapters.index(self.name) + 1
         first = notebook["cells"][0]
         first["source"] = re.sub(r"^# ", f"# {number}. ", "".join(first["source"]), count=1, flags=re.MULTILINE)
-        return encode_notebook(add_anchors(notebook, self.sources.linked_labels))
+        return encode_notebook(mark_sections(add_anchors(notebook, self.sources.linked_labels)))
 
     def convert_assignment(self, content: bytes) -> bytes:
         """Resolve roles and links, and keep every cell with its id and metadata, which grading depends on."""

@@ -8,6 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Any, NamedTuple
 
+from .sections import COLLAPSED, HEADING
+
 FENCED = re.compile(r"^(```.*?^```[ \t]*$)", re.DOTALL | re.MULTILINE)
 DIRECTIVE = re.compile(r"(:{3,})\{([\w:-]+)\} *+(.*)")
 OPTION = re.compile(r":([\w-]+): *+(.*)")
@@ -16,7 +18,6 @@ SLIDE_MARK = re.compile(r"^[ >]*\{\.(?:no-)?slide\} *(?:\n|\Z)", re.MULTILINE)  
 SLIDE_POINTS = re.compile(r"^<!-- slide\n.*?-->\n*", re.MULTILINE | re.DOTALL)
 ROLE = re.compile(r"\{([\w:]+)\}`([^`]+)`")
 LINK = re.compile(r"\[((?:[^\[\]]|\[[^\[\]]*\])*)\]\((?!\w+:|#)([^()\s]+)\)")  # within the book
-FOLDED = {"jupyter": {"source_hidden": True}}
 ENVIRONMENT = r"\\begin\{(\w+\*?)\}.*?\\end\{\%d\}"
 MATHS = re.compile(  # and code, which may hold dollars
     r"(`[^`\n]+`)|\$\$(.+?)\$\$(?: *\(([\w-]+)\))?|(?<![\\$])\$([^$]+?)(?<!\\)\$|(" + ENVIRONMENT % 6 + ")", re.DOTALL
@@ -65,11 +66,11 @@ class Converter(ABC):
             else:
                 groups[-1] = groups[-1]._replace(text=f"{groups[-1].text}\n\n{block.text}")
         for text, folded, label in groups:
-            if folded and text.startswith("Solution"):  # stays folded when all cells are run, up to the next heading
+            if folded:
                 heading, _, text = text.partition("\n\n")
-                yield f"##### {heading}", label, {"jp-MarkdownHeadingCollapsed": True}
-                folded, label = False, ""
-            yield text, label, FOLDED if folded else {}
+                yield HEADING.format(heading), label, {COLLAPSED: True}
+                label = ""
+            yield text, label, {}
 
     def convert_lines(self, lines: Sequence[str]) -> list[Block]:
         """Convert text with directives, which may be nested."""
@@ -97,7 +98,7 @@ class Converter(ABC):
         label = options.get("label", "")
         heading = self.format_heading(kind, title, label)
         words = "\n\n".join(block.text for block in self.convert_lines(body))
-        if "dropdown" in options.get("class", ""):  # JupyterLab shows the first line of what is folded, as source
+        if "dropdown" in options.get("class", ""):
             return Block(f"{heading}\n\n{words}", True, label)
         if options.get("class") == "tip" or kind == "tab-set":  # the tip stands under the title of every chapter
             return Block(words)

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
-from .markdown import FOLDED, Converter
+from .labels import name_code
+from .markdown import Converter
 
 Json = dict[str, Any]
 LABEL_ID = "label-{}"  # the prefix keeps it apart from the ids that the sources have
 QUESTION = re.compile(r"\bdq\.\w+\.predict\(")
+GLUED = "application/papermill.record/text/plain"
+FOLDED = {"jupyter": {"source_hidden": True}, "cellView": "form"}  # for JupyterLab, and for Colab
+TITLE = "# @title {}\n"  # all that either of them shows of folded code
 MARK = "dqlab"  # the id of the cell that only editions have
 START = """\
 # Is dqlab installed here?
@@ -20,7 +24,7 @@ except ImportError:
     print('dqlab is not installed here. In the folder of the project, run: pip install ".[book]"')"""
 
 ASK = '''\
-# Predict, then run. In JupyterLab the next results wait until an answer is chosen.
+# In JupyterLab the next results wait until an answer is chosen.
 from IPython.display import HTML, display
 unanswered = ".jp-CodeCell:has(.dq-predict):not(:has(.dq-predict input:checked))"
 result = " + .jp-CodeCell:not(:has(.dq-predict))"
@@ -30,13 +34,17 @@ display(HTML(f"""<style>:is({results}) .jp-OutputArea-child {{display: none}}
 '''
 
 
-def convert_chapter(notebook: Json, converter: Converter, note: str) -> Json:
-    """Return a chapter without outputs, with `note` at the end of its first cell."""
+def convert_chapter(notebook: Json, converter: Converter, note: str, outputs: Mapping[str, list[Json]]) -> Json:
+    """Return a chapter without outputs, with `note` at the end of its first cell. `outputs` serve to name its code."""
     cells: list[Json] = []
+    first = next((cell for cell in notebook["cells"] if cell["cell_type"] == "code"), None)
     for cell in notebook["cells"]:
-        cells += convert_text_cell(cell, converter) if cell["cell_type"] == "markdown" else [convert_code_cell(cell)]
+        if cell["cell_type"] == "markdown":
+            cells += convert_text_cell(cell, converter)
+        else:
+            cells.append(convert_code_cell(cell, outputs.get(cell["id"], []), is_first=cell is first))
     cells[0]["source"] += f"\n\n{note}"
-    cells.insert(1, convert_code_cell({"id": MARK, "source": START, "metadata": {}}))
+    cells.insert(1, convert_code_cell({"id": MARK, "source": START, "metadata": {}}, []))
     metadata = {key: value for key, value in notebook["metadata"].items() if key in ("kernelspec", "language_info")}
     return {"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5}
 
@@ -48,12 +56,26 @@ def convert_text_cell(cell: Json, converter: Converter) -> Iterator[Json]:
         yield {"cell_type": "markdown", "id": name, "metadata": metadata, "source": text}
 
 
-def convert_code_cell(cell: Json) -> Json:
+def convert_code_cell(cell: Json, outputs: list[Json], is_first: bool = False) -> Json:
     """Drop the outputs, and fold the code if the page folds it or if it holds the answer to a prediction."""
     source, tags = "".join(cell["source"]), set(cell["metadata"].get("tags", []))
-    question = QUESTION.search(source)
     metadata: Json = {"tags": ["raises-exception"]} if "raises-exception" in tags else {}
-    if question or tags & {"hide-input", "hide-cell", "remove-input", "remove-cell"}:
+    if QUESTION.search(source):
         metadata |= FOLDED
+        source = TITLE.format("Predict, then run") + ASK + source
+    elif tags & {"hide-input", "hide-cell", "remove-input", "remove-cell"}:
+        metadata |= FOLDED
+        source = format_title(source, tags, outputs, is_first) + source
     empty: Json = {"cell_type": "code", "execution_count": None, "outputs": []}
-    return {**empty, "id": cell["id"], "metadata": metadata, "source": ASK + source if question else source}
+    return {**empty, "id": cell["id"], "metadata": metadata, "source": source}
+
+
+def format_title(source: str, tags: set[str], outputs: list[Json], is_first: bool) -> str:
+    """Return the first line of a folded cell, with the label that it has on its page."""
+    if source.startswith("%%"):  # a cell magic works only in the first line
+        return ""
+    shown = [output.get("data", {}) for output in outputs if GLUED not in output.get("data", {})]
+    html = "".join(data.get("text/html", "") for data in shown) if shown else None
+    hides_output = bool(tags & {"hide-cell", "remove-cell"})
+    name = name_code(source, html, is_first=is_first, is_test="exercise-test" in tags, hides_output=hides_output)
+    return TITLE.format(name.capitalize())

@@ -13,11 +13,10 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from .notebook import Json
+from .notebook import GLUED, Json
 
 STORED = "book/_outputs"
 EXECUTED = "_build/executed"  # what `make book` has executed; a build changes no file that git tracks
-GLUED = "application/papermill.record/text/plain"
 EXECUTION_TAGS = {"raises-exception", "skip-execution"}
 
 

@@ -11,8 +11,7 @@ import re
 from base64 import b64encode
 from collections.abc import Mapping
 
-from .notebook import Json
-from .outputs import GLUED
+from .notebook import GLUED, Json
 
 DRAWING = re.compile(r"<svg\b.*?</svg>", re.DOTALL)
 STAGE = re.compile(r'<div class="dq-stage">(.*?)</div>\s*<noscript>', re.DOTALL)
@@ -20,6 +19,7 @@ WORDS = re.compile(r'<p class="dq-said"[^>]*>([^<]+)</p>|<figcaption>([^<]+)</fi
 SHEET = re.compile(r"<style\b.*?</style>", re.DOTALL)
 QUESTION = re.compile(r'</legend><p id="[\w-]+">(.*?)</p><div role="radiogroup"', re.DOTALL)
 ANSWER = re.compile(r'autocomplete="off"> <span>(.*?)</span></label>', re.DOTALL)
+FOR_CONTROLS = "Run this cell, and those above it, for the controls."
 WAITS = {
     "output_type": "stream",
     "name": "stdout",
@@ -58,10 +58,15 @@ def still_html(page: str) -> str:
         return asked(page)
     if stage := STAGE.search(page):
         words = [step or caption for step, caption in WORDS.findall(page)]
-        caption = " ".join([*words, "Run this cell, and those above it, for the controls."])
+        caption = " ".join([*words, FOR_CONTROLS])
         page = f"<figure>{stage[1]}<figcaption>{caption}</figcaption></figure>"
     page = page.replace("</summary>", " (click to open)</summary>")  # JupyterLab leaves out the triangle
-    return DRAWING.sub(image, SHEET.sub("", page))
+    return embed_drawings(SHEET.sub("", page))
+
+
+def embed_drawings(page: str) -> str:
+    """Replace inline SVG by images, which need no trust."""
+    return DRAWING.sub(image, page)
 
 
 def asked(page: str) -> str:
@@ -76,6 +81,8 @@ def asked(page: str) -> str:
 def image(found: re.Match[str]) -> str:
     """An SVG drawing as an image. It cannot see the colours around it, so that it brings its own ground."""
     svg = found[0]
+    if "xmlns=" not in svg:  # optional within HTML, but not in an image
+        svg = svg.replace("<svg", '<svg xmlns="http://www.w3.org/2000/svg"', 1)
     label = re.search(r'aria-label="([^"]*)"', svg)
     width = re.search(r"max-width:(\d+)px", svg)
     svg = svg.replace("<svg ", '<svg color="#222" ', 1).replace('style="', 'style="background:#fff;', 1)

@@ -27,7 +27,8 @@ from numbers import Real
 from typing import Any
 
 from dqlab.explore import _pages, _steps
-from dqlab.explore._widgets import build_mimebundle, name_tooltip
+from dqlab.explore._saved import SavedView
+from dqlab.explore._widgets import name_tooltip
 from dqlab.explore.questions import Question, predict
 from dqlab.figures import Picture, Table, check_alt, show, table
 
@@ -177,8 +178,10 @@ class Control:
         self._key = f"dq{self._stage.model_id[:8]}"
         self._play = play
         buttons = [_steps.build_buttons(self.sliders[play])] if play else []
-        below = [ipywidgets.HTML(f'<p style="line-height:1.4">{html.escape(caption)}</p>')] if caption else []
+        self._caption = f'<p style="line-height:1.4">{html.escape(caption)}</p>' if caption else ""
+        below = [ipywidgets.HTML(self._caption)] if caption else []
         self.widget = ipywidgets.VBox([*self.sliders.values(), *buttons, self._stage, *below])
+        self._saved = SavedView(self.widget)
         for slider in self.sliders.values():
             slider.observe(self._redraw, names="value")
         self._redraw()
@@ -189,7 +192,7 @@ class Control:
 
     @property
     def html(self) -> str:
-        return self._stage.value
+        return self._stage.value.removesuffix(self._saved.hiding_style)
 
     def _redraw(self, change: Any = None) -> None:
         try:
@@ -197,7 +200,7 @@ class Control:
         except Exception as error:  # a learner's own draw may fail; the control goes on
             self.alt = f"The drawing failed: {type(error).__name__}: {error}"
             trace = html.escape("".join(traceback.format_exception(error)))
-            self._stage.value = (
+            self._show(
                 f'<div role="alert"><strong>{html.escape(self.alt)}</strong><details><summary>Traceback</summary>'
                 f"<pre>{trace}</pre></details></div>"
             )
@@ -207,10 +210,20 @@ class Control:
         body = shown.html.replace(shown.key, self._key) if isinstance(shown, Picture) else shown.html
         if self._play:
             body += f"<p><strong>{html.escape(self.alt)}</strong></p>"
-        self._stage.value = f'<div aria-live="polite">{body}</div>'
+        self._show(f'<div aria-live="polite">{body}</div>')
+
+    def _show(self, body: str) -> None:
+        self._stage.value = body + self._saved.hiding_style
+        chosen = "; ".join(
+            f"{slider.description}: {slider.options[slider.index][0]}" for slider in self.sliders.values()
+        )
+        self._saved.update(f"<p>{html.escape(chosen)}</p>{body}{self._caption}")
+
+    def _ipython_display_(self) -> None:
+        self._saved.display(repr(self))
 
     def _repr_mimebundle_(self, include: Any = None, exclude: Any = None) -> Any:
-        return build_mimebundle(self.widget, repr(self))
+        return self._saved.build_single_output(repr(self))
 
     def __repr__(self) -> str:
         chosen = ", ".join(f"{name}={value!r}" for name, value in self.values.items())

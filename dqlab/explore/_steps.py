@@ -55,12 +55,27 @@ def build_buttons(slider: SelectionSlider) -> HBox:
 
     last = len(slider.options) - 1
     player = ipywidgets.Play(value=slider.index, min=0, max=last, interval=MILLISECONDS, show_repeat=False)
-    ipywidgets.link((slider, "index"), (player, "value"))
+    playing = "playing" if player.has_trait("playing") else "_playing"  # version 7 has only the private name
+    is_interrupted = False
+
+    def follow_player(_: object) -> None:
+        nonlocal is_interrupted
+        if getattr(player, playing):
+            is_interrupted = False
+        # The browser plays on until a busy kernel answers a button. Those steps must not undo the button's move.
+        if is_interrupted and player.value != 0:  # 0 comes from the player's own Stop
+            player.value = slider.index
+        else:
+            slider.index = player.value
+
+    ipywidgets.dlink((slider, "index"), (player, "value"))
+    player.observe(follow_player, ["value", playing])
 
     def build_button(text: str, distance: int) -> ipywidgets.Button:
         def move(_: ipywidgets.Button) -> None:
-            # Version 7 has only the private name.
-            player.set_trait("playing" if player.has_trait("playing") else "_playing", False)
+            nonlocal is_interrupted
+            is_interrupted = True
+            player.set_trait(playing, False)
             slider.index = min(max(slider.index + distance, 0), last)
 
         button = ipywidgets.Button(description=text, layout=ipywidgets.Layout(width="auto"))

@@ -11,7 +11,8 @@ from typing import Any
 
 from ..comparison import Comparison
 from ..explore import Control, Page, explore, frame
-from ..explore._widgets import build_mimebundle, read_upload
+from ..explore._saved import SavedView
+from ..explore._widgets import read_upload
 from ..figures.confidence_bands import bands
 from ._export import find_free_folder, is_occupied, write_export
 from ._run import Progress, Run
@@ -117,6 +118,7 @@ class Workbench:
         self._said, self._stage = w.HTML(), w.HTML()
         actions, self._answers = self._build_buttons()
         self.widget = w.VBox([*self._build_controls(), actions, self._said, self._answers, self._stage])
+        self._saved = SavedView(self.widget)
         self._initial, self._preview = self._read_settings(), _render_preview()
         self._observe_controls()
         self._refresh()
@@ -244,7 +246,9 @@ class Workbench:
             progress = self._find_progress()
             if progress is not self._shown:  # otherwise a message about an export stays
                 self._shown = progress
-                self._stage.value = progress.html
+                self._stage.value = progress.html + self._saved.hiding_style
+                said = html.escape(f"Problem: {self.problem.value}. {progress.status}")
+                self._saved.update(f"<p>{said}</p>{progress.html}")
                 self._say(progress.status)
 
     def _write(self, compared: Comparison, upload: Upload | None, folder: Path, overwrite: bool) -> None:
@@ -272,8 +276,11 @@ class Workbench:
             self._answers.layout.display = "none" if occupied is None else ""
             self._said.value = f'<p role="status">{html.escape(text)}</p>'
 
+    def _ipython_display_(self) -> None:
+        self._saved.display(repr(self))
+
     def _repr_mimebundle_(self, include: Any = None, exclude: Any = None) -> Any:
-        return build_mimebundle(self.widget, repr(self))
+        return self._saved.build_single_output(repr(self))
 
     def __repr__(self) -> str:
         return "Workbench: " + (repr(self.compared) if self.compared else "nothing has run yet")

@@ -107,6 +107,35 @@ def test_the_first_notebook_lists_the_chapters_in_order_and_their_titles_have_nu
         assert re.search(r"^# (.*)", texts[folder / name], flags=re.MULTILINE)[1] == f"{number}. {title}"
 
 
+def test_the_first_notebook_lists_the_assignments_that_the_folder_has(folder, texts):
+    listed = re.findall(r"^- \[.+\]\((.+)\)$", texts[folder / CONTENTS], flags=re.MULTILINE)
+    assert {folder / name for name in listed} == set(folder.glob("coursework/*.ipynb"))
+
+
+def test_hints_and_solutions_are_collapsed_sections_that_hold_nothing_else(folder, sources):
+    for name in sources.chapters:
+        notebook = json.loads((folder / name).read_bytes())
+        cells = notebook["cells"]
+        starts = [at for at, cell in enumerate(cells) if cell["metadata"].get("jp-MarkdownHeadingCollapsed")]
+        assert len(starts) == len(re.findall(r":class:.*dropdown", sources.read_text(name))), name
+        assert notebook["metadata"]["colab"]["collapsed_sections"] == [cells[at]["metadata"]["id"] for at in starts]
+        for at in starts:
+            heading, body, following = cells[at : at + 3]
+            assert heading["metadata"]["id"] == heading["id"]
+            assert body["cell_type"] == following["cell_type"] == "markdown"
+            assert not any(re.match("#{2,5} ", line) for line in body["source"]), name
+            assert re.match("#{1,5} ", following["source"][0]), name
+
+
+def test_folded_code_is_a_form_with_the_label_of_the_page(folder, sources):
+    cells = [cell for name in sources.chapters for cell in json.loads((folder / name).read_bytes())["cells"]]
+    folded = [cell for cell in cells if "jupyter" in cell["metadata"]]
+    assert folded == [cell for cell in cells if cell["metadata"].get("cellView") == "form"]
+    labels = ["Setup", "Check", "Code", "Test of the exercise", "Predict, then run"]
+    labels += ["Code of the figure", "Code of the table", "Code of the output"]
+    assert {cell["source"][0] for cell in folded} == {f"# @title {label}\n" for label in labels}
+
+
 def test_an_assignment_keeps_its_cells_when_a_role_is_resolved(sources):
     cell = nbformat.v4.new_markdown_cell("By {prf:ref}`may-simq-theorem-4-1`,\n$$x$$", id="q1", metadata={"a": 1})
     copy = Copy(sources, "coursework/task.ipynb", sources.chapters)

@@ -13,10 +13,13 @@ from contextlib import contextmanager
 from urllib.error import URLError
 from urllib.request import urlopen
 
+import nbformat
 import pytest
 from playwright.sync_api import expect, sync_playwright
 
 from dqlab._book.anchors import ANCHOR
+from dqlab._book.contents import KERNEL
+from dqlab._book.still import FOR_CONTROLS
 
 from .book import ARGUMENTS, CHROMIUM, HTML, ROOT, Visitor
 
@@ -72,7 +75,8 @@ def wait_for(address, server, log):
 class Lab:
     """A JupyterLab with a browser before it."""
 
-    def __init__(self, browser, base, token):
+    def __init__(self, browser, base, token, folder):
+        self.folder = folder
         self.visitor, self.token, self.pages = Visitor(browser, base), token, {}
 
     def open(self, chapter, folder="_sources/book"):
@@ -101,9 +105,10 @@ UNRENDERED = """() => (jupyterapp.shell.currentWidget.content.widgets ?? [])
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory):
-    with jupyterlab(tmp_path_factory.mktemp("lab")) as (base, token), sync_playwright() as playwright:
+    folder = tmp_path_factory.mktemp("lab")
+    with jupyterlab(folder) as (base, token), sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=CHROMIUM, args=ARGUMENTS)
-        yield Lab(browser, base, token)
+        yield Lab(browser, base, token, folder / "book")
         browser.close()
 
 
@@ -166,11 +171,53 @@ def test_answers_and_solutions_wait_when_all_cells_have_run(lab):
     shown = page.evaluate(
         """() => {
             const cells = jupyterapp.shell.currentWidget.content.widgets;
-            const solution = at => at && cells[at - 1].model.sharedModel.source.startsWith('##### Solution');
+            const solution = at => at && cells[at - 1].model.sharedModel.source.match(/^##### (Solution|Hint)/);
             return cells.filter((cell, at) => solution(at)).map(cell => !cell.isHidden);
         }"""
     )
     assert shown and not any(shown)
+
+
+CONTROL = """\
+from dqlab import explore, figures
+def draw(step):
+    figure, axes = figures.canvas()
+    axes.plot([0, 1], [0, step])
+    return figure
+explore.explore(draw, lambda step: f"The line has slope {step}.", caption="Watch it.", play="step", step=range(99))"""
+SAVE_AND_STOP = """async () => {
+    const panel = jupyterapp.shell.currentWidget;
+    await panel.context.save();
+    await panel.sessionContext.shutdown();
+}"""
+
+
+def test_a_control_shows_one_picture_at_its_kernel_and_when_reopened(lab):
+    file = lab.folder / "course" / "control.ipynb"
+    cells = [nbformat.v4.new_code_cell(CONTROL)]
+    nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata={"kernelspec": KERNEL}), file)
+    page = lab.open("control", "course")
+    page.locator(".jp-CodeCell").first.wait_for()
+    page.evaluate(RUN_ALL)
+    page.locator(".widget-play button").first.click()
+    page.locator(".dq-live strong", has_not_text="slope 0.").wait_for()
+    for button, words in [("First", "slope 0."), ("Next", "slope 1.")]:
+        page.get_by_role("button", name=button, exact=True).click()
+        page.locator(".dq-live strong", has_text=words).wait_for()
+    page.locator(".dq-saved", has_text="slope 1.").wait_for(state="attached")
+    expect(page.locator(".jp-OutputArea-output :is(svg, img):visible")).to_have_count(1)
+    page.evaluate(SAVE_AND_STOP)
+    page.context.close()
+    file.with_stem("untrusted").write_bytes(file.read_bytes().replace(b"range(99)", b"range(98)"))
+    for name in ("control", "untrusted"):
+        page = lab.open(name, "course")
+        output = page.locator(".jp-OutputArea").first
+        if name == "control":
+            output.get_by_text("model not found").wait_for(state="attached")
+        assert output.locator("img:visible").evaluate("image => image.decode().then(() => image.naturalWidth)") > 100
+        lines = [line for line in output.inner_text().splitlines() if line.strip()]
+        assert lines == ["step: 1", "The line has slope 1.", "Watch it.", FOR_CONTROLS]
+        page.context.close()
 
 
 @pytest.mark.parametrize(

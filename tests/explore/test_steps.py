@@ -1,8 +1,11 @@
 """A control with `play` steps through a process, and a caption stands under any control."""
 
+import ipywidgets
 import pytest
 
 from dqlab import explore
+
+PLAYING = "_playing" if ipywidgets.__version__.startswith("7.") else "playing"
 
 
 def build(**options):
@@ -19,17 +22,28 @@ def test_buttons_and_player_move_the_slider_at_a_kernel():
     control = build(play="step", start={"step": 3}, caption="Look at <b>.")
     *_, bar, _, caption = control.widget.children
     first, back, forward, player = bar.children
-    assert not player.playing
+    assert not getattr(player, PLAYING)
     steps = []
     for button in (forward, forward, back, first, back):
         button.click()
         steps.append(control.values["step"])
     assert steps == [4, 4, 3, 1, 1]
-    player.set_state({"playing": True, "value": 1})  # what the browser sends
+    player.set_state({PLAYING: True, "value": 1})  # what the browser sends
     assert "In step 2, Ann takes a turn &amp; moves." in control.html
     forward.click()
-    assert (player.playing, player.value) == (False, 2)
+    assert (getattr(player, PLAYING), player.value) == (False, 2)
     assert "Look at &lt;b&gt;." in caption.value
+
+
+def test_a_step_that_was_under_way_does_not_undo_first():
+    control = build(play="step")
+    first, *_, player = control.widget.children[-2].children
+    player.set_state({PLAYING: True, "value": 1})
+    first.click()
+    player.set_state({"value": 2})
+    assert (control.values["step"], player.value) == (1, 0)
+    player.set_state({PLAYING: True, "value": 1})
+    assert control.values["step"] == 2
 
 
 @pytest.mark.parametrize("play", ["name", "round"])

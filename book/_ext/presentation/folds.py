@@ -7,17 +7,14 @@ from __future__ import annotations
 
 from docutils import nodes
 
-from .cells import find_html, find_next_cell, find_parts, has_class, is_question, make_html
+from dqlab._book.labels import CODE, name_code
+
+from .cells import find_html, find_next_cell, find_parts, is_question, make_html
 
 # myst-nb's names for what the two tags fold.
 INPUT = "input"
 ALL = "all"
 
-CODE = "code"
-SETUP = "setup"
-CHECK = "check"
-TEST = "test of the exercise"
-OUTPUT_NAMES = {"dq-explore": "figure", "dq-picture": "figure", "dq-table": "table"}
 STANDALONE = {"tag_exercise-test", "tag_exercise", "tag_from-scratch"}  # the page reads and runs these one by one
 
 
@@ -42,21 +39,10 @@ def is_folded(cell: nodes.Element) -> bool:
 
 
 def name_contents(cell: nodes.Element, is_first: bool) -> str:
-    if "tag_exercise-test" in cell["classes"]:
-        return TEST
-    if is_silent(cell):
-        return name_silent_contents(cell, is_first)
-    shown = next((name for kind, name in OUTPUT_NAMES.items() if has_class(cell, kind)), "output")
-    return f"{CODE} of the {shown}"
-
-
-def name_silent_contents(cell: nodes.Element, is_first: bool) -> str:
     source = find_parts(cell, "source")[0].astext()
-    if is_first and "import " in source:
-        return SETUP
-    if "assert" in source or find_parts(cell, "output"):
-        return CHECK
-    return CODE
+    html = "".join(raw.astext() for raw in find_html(cell)) if find_parts(cell, "output") else None
+    is_test = "tag_exercise-test" in cell["classes"]
+    return name_code(source, html, is_first=is_first, is_test=is_test, hides_output=cell["hide_mode"] == ALL)
 
 
 def is_silent(cell: nodes.Element) -> bool:
