@@ -6,11 +6,11 @@ pip only ever gets a file. Anybody could publish a package of this name on an in
 from __future__ import annotations
 
 import re
-import shutil
 import subprocess
 import sys
 import sysconfig
 import tempfile
+from importlib.util import find_spec
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -61,24 +61,18 @@ def is_installed() -> bool:
 
 def find_address() -> str:
     """Return the repository of the course in the working directory."""
-    if address := read_configured_address():
-        return address
-    if shutil.which("git") and Path("_toc.yml").is_file():  # the origin of some other project has no kernels
-        origin = subprocess.run(["git", "remote", "get-url", "origin"], capture_output=True, text=True)
-        if origin.returncode == 0:
-            return origin.stdout.strip()
-    raise NotInstalled("the course's address is unknown; give it to dqlab install-kernels")
+    repository = None
+    # Some other project's origin has no kernels, and the library alone comes without a reader of _config.yml.
+    if Path("_toc.yml").is_file() and find_spec("yaml"):
+        from dqlab.grading.handing_out.repository import find_repository
 
-
-def read_configured_address() -> str:
-    try:
-        import yaml
-    except ImportError:  # the library alone is installed
-        return ""
-    try:
-        return str(yaml.safe_load(Path("_config.yml").read_bytes())["repository"]["url"] or "")
-    except (OSError, yaml.YAMLError, KeyError, TypeError):
-        return ""
+        try:
+            repository = find_repository(Path())
+        except ValueError as error:
+            raise NotInstalled(error) from error
+    if repository is None:
+        raise NotInstalled("the course's address is unknown; give it to dqlab install-kernels")
+    return repository.url
 
 
 def locate_release(address: str) -> str:

@@ -41,7 +41,9 @@ print(norm.hex(), solution(1), len(recorder.buffer), len(portable.find_folders()
 
 
 def run_python(python, arguments, folder, **variables):
-    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("NUMBA_", "DQLAB_"))}
+    inherited = {
+        name: value for name, value in os.environ.items() if not name.startswith(("NUMBA_", "DQLAB_", "GITHUB_"))
+    }
     own = {"PYTHONPATH": str(ROOT), "NUMBA_CACHE_DIR": str(folder / "cache"), "no_proxy": "127.0.0.1"}
     done = subprocess.run(
         [python, *arguments], cwd=folder, env=inherited | own | variables, capture_output=True, text=True
