@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Any, NamedTuple
 
-from .sections import COLLAPSED, HEADING
-
+COLLAPSED = "jp-MarkdownHeadingCollapsed"
+HEADING = "##### {}"  # of a hint or a solution
 FENCED = re.compile(r"^(```.*?^```[ \t]*$)", re.DOTALL | re.MULTILINE)
 DIRECTIVE = re.compile(r"(:{3,})\{([\w:-]+)\} *+(.*)")
 OPTION = re.compile(r":([\w-]+): *+(.*)")

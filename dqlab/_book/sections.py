@@ -6,13 +6,10 @@ JupyterLab and Colab both hide every cell up to the next heading of the same or 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from .notebook import Json
+from .markdown import COLLAPSED, HEADING
+from .notebook import Json
 
-COLLAPSED = "jp-MarkdownHeadingCollapsed"
-HEADING = "##### {}"
 CLOSING = re.compile(r"#{1,5} ")
 
 

@@ -7,7 +7,9 @@ start with, and questions a list of answers.
 from __future__ import annotations
 
 import html
+import os
 import re
+import sys
 from base64 import b64encode
 from collections.abc import Mapping
 
@@ -20,6 +22,7 @@ SHEET = re.compile(r"<style\b.*?</style>", re.DOTALL)
 QUESTION = re.compile(r'</legend><p id="[\w-]+">(.*?)</p><div role="radiogroup"', re.DOTALL)
 ANSWER = re.compile(r'autocomplete="off"> <span>(.*?)</span></label>', re.DOTALL)
 FOR_CONTROLS = "Run this cell, and those above it, for the controls."
+WITH_TRUST = "<style>.dq-trusted{display:block!important}.dq-untrusted{display:none}</style>"
 WAITS = {
     "output_type": "stream",
     "name": "stdout",
@@ -67,6 +70,23 @@ def still_html(page: str) -> str:
 def embed_drawings(page: str) -> str:
     """Replace inline SVG by images, which need no trust."""
     return DRAWING.sub(image, page)
+
+
+def add_fallback_images(page: str) -> str:
+    """In a reader's notebook, put an image beside each drawing. It shows where JupyterLab removes style sheets and SVG.
+
+    A notebook that came with outputs stays untrusted until its reader has run every cell.
+    """
+    shell = sys.modules["IPython"].get_ipython() if "IPython" in sys.modules else None
+    is_built_or_graded = os.environ.get("DQLAB_BOOK") == "1" or "DQLAB_STUDENT" in os.environ
+    if is_built_or_graded or not hasattr(shell, "kernel"):
+        return page
+
+    def add_image(found: re.Match[str]) -> str:
+        drawing = f'<div class="dq-trusted" style="display:none">{found[0]}</div>'
+        return f'{WITH_TRUST}{drawing}<div class="dq-untrusted">{image(found)}</div>'
+
+    return DRAWING.sub(add_image, page)
 
 
 def asked(page: str) -> str:

@@ -105,7 +105,9 @@ class Picture:
             file.write(self.svg)
 
     def _repr_mimebundle_(self, include: Any = None, exclude: Any = None) -> dict[str, str]:
-        return {"text/html": self.html, "text/plain": self.alt}
+        from dqlab._book.still import add_fallback_images
+
+        return {"text/html": add_fallback_images(self.html), "text/plain": self.alt}
 
     def __repr__(self) -> str:
         return f"Picture({self.alt!r})"

@@ -32,7 +32,12 @@ class Plot:
         if self.caption:
             caption = f'<figcaption style="color:inherit;font-weight:400">{html.escape(self.caption)}</figcaption>'
         opening = '<figure class="dq-picture tex2jax_process mathjax_process" style="margin:1em 0">'
-        return {"text/html": f"{opening}{self.svg}{caption}</figure>", "text/plain": self.alt}
+        page = f"{opening}{self.svg}{caption}</figure>"
+        if "ipykernel" in sys.modules:  # never in the browser, which has no other part of dqlab
+            from dqlab._book.still import add_fallback_images
+
+            page = add_fallback_images(page)
+        return {"text/html": page, "text/plain": self.alt}
 
     def __repr__(self) -> str:
         return self.alt

@@ -185,6 +185,10 @@ def draw(step):
     axes.plot([0, 1], [0, step])
     return figure
 explore.explore(draw, lambda step: f"The line has slope {step}.", caption="Watch it.", play="step", step=range(99))"""
+FIGURES = """\
+from dqlab.lessons import plot
+plot([1, 2, 4])
+figures.show(draw(1), "A straight line that rises.")"""
 SAVE_AND_STOP = """async () => {
     const panel = jupyterapp.shell.currentWidget;
     await panel.context.save();
@@ -194,7 +198,7 @@ SAVE_AND_STOP = """async () => {
 
 def test_a_control_shows_one_picture_at_its_kernel_and_when_reopened(lab):
     file = lab.folder / "course" / "control.ipynb"
-    cells = [nbformat.v4.new_code_cell(CONTROL)]
+    cells = [nbformat.v4.new_code_cell(source) for source in (CONTROL, FIGURES)]
     nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata={"kernelspec": KERNEL}), file)
     page = lab.open("control", "course")
     page.locator(".jp-CodeCell").first.wait_for()
@@ -205,7 +209,7 @@ def test_a_control_shows_one_picture_at_its_kernel_and_when_reopened(lab):
         page.get_by_role("button", name=button, exact=True).click()
         page.locator(".dq-live strong", has_text=words).wait_for()
     page.locator(".dq-saved", has_text="slope 1.").wait_for(state="attached")
-    expect(page.locator(".jp-OutputArea-output :is(svg, img):visible")).to_have_count(1)
+    expect(page.locator(".jp-OutputArea-output :is(svg, img):visible")).to_have_count(3)
     page.evaluate(SAVE_AND_STOP)
     page.context.close()
     file.with_stem("untrusted").write_bytes(file.read_bytes().replace(b"range(99)", b"range(98)"))
@@ -217,6 +221,9 @@ def test_a_control_shows_one_picture_at_its_kernel_and_when_reopened(lab):
         assert output.locator("img:visible").evaluate("image => image.decode().then(() => image.naturalWidth)") > 100
         lines = [line for line in output.inner_text().splitlines() if line.strip()]
         assert lines == ["step: 1", "The line has slope 1.", "Watch it.", FOR_CONTROLS]
+        pictures = page.locator(".jp-OutputArea").nth(1).locator(":is(svg, img):visible")
+        expect(pictures).to_have_count(2)
+        assert pictures.first.evaluate("picture => picture.localName") == ("svg" if name == "control" else "img")
         page.context.close()
 
 
