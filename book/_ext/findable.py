@@ -19,6 +19,7 @@ from sphinx_proof.nodes import NODE_TYPES
 STATEMENTS = tuple(set(NODE_TYPES.values()))
 GLOSSARY = Path(__file__).parents[1] / "appendix" / "glossary.md"
 TERM = re.compile(r"^(\S.*)\n  (.*)See \[\]\(/(book/[\w/-]+)\.ipynb\)", re.MULTILINE)
+HYPHENATED = re.compile(r"\b([A-Za-z]+)-(?=([A-Za-z0-9]+))")
 BLOCK_ENDS = re.compile(r"</(?:caption|div|figcaption|legend|p|summary|td|text|th|tr)>(?=<)")
 
 
@@ -101,9 +102,14 @@ def keep_entries(app: Sphinx, env: BuildEnvironment) -> None:
 
 
 class Words(SearchEnglish):
-    """Nobody looks for the digits of a result, and they would make the index slower to load."""
+    """The words of the index."""
+
+    def split(self, input: str) -> list[str]:
+        """Also index a hyphenated pair as one word, "topk" for "top-k", which `search.js` looks up."""
+        return super().split(input) + [first + second for first, second in HYPHENATED.findall(input)]
 
     def word_filter(self, word: str) -> bool:
+        """Nobody looks for the digits of a result, and they would make the index slower to load."""
         return super().word_filter(word) and not re.fullmatch(r"0\d.*|\d{5,}", word)
 
 

@@ -1,4 +1,4 @@
-// Additions to Sphinx's search: both spellings of English, the order of results, and readable excerpts.
+// Additions to Sphinx's search: both spellings of English, hyphenated terms, the order of results, and readable excerpts.
 document.addEventListener("DOMContentLoaded", () => {
   if (typeof Search === "undefined") return;
 
@@ -7,6 +7,8 @@ document.addEventListener("DOMContentLoaded", () => {
   const LEDGERS = ["book/appendix/errata", "book/appendix/claims"];
   const CHAPTER = /^(?:<[^>]*>)*(\d+)\. /; // a title that begins with a number
   const MAX_QUERIES = 16;
+  const HYPHENATED = /\b[a-z]+-[a-z\d]+/g;
+  const SHORT_PART = /\b\w{1,3}\b/; // such as "k" or "all", which almost every page has
   // Each rule swaps British and American spelling. It may invent words, because only those in the index are used.
   const SPELLINGS = [
     [/(?<=..[iy])[sz](?=e|ing|a[bt])/, { s: "z", z: "s" }],
@@ -32,6 +34,26 @@ document.addEventListener("DOMContentLoaded", () => {
   function listQueries(query) {
     const extend = (starts, part) => starts.flatMap(start => listSpellings(part).map(word => start + word));
     return query.split(/([a-z]+)/).reduce((starts, part) => extend(starts, part).slice(0, MAX_QUERIES), [""]);
+  }
+
+  // "allreduce" becomes "all-reduce" if a title or an entry of the index spells it so.
+  function hyphenate(query) {
+    const headings = Object.keys({ ...Search._index.alltitles, ...Search._index.indexentries }).join(" ").toLowerCase();
+    const terms = new Map(headings.match(HYPHENATED)?.map(term => [term.replace("-", ""), term]));
+    return query.replace(/[\w-]+/g, word => terms.get(word) ?? word);
+  }
+
+  // The index has a hyphenated term as one word. Long parts are also looked up apart: "step-size" finds "step size".
+  function listWordings(query) {
+    const join = term => (isIndexed(term.replace("-", "")) ? term.replace("-", "") : term);
+    const joinShort = term => (SHORT_PART.test(term) ? join(term) : term);
+    return [...new Set([query.replace(HYPHENATED, join), query.replace(HYPHENATED, joinShort)])];
+  }
+
+  // Titles and entries are compared with the query itself, and the text of pages with its words.
+  function find(query) {
+    const lookUp = words => Search._performSearch(query, ...Search._parseQuery(words).slice(1));
+    return listWordings(query).flatMap(lookUp).map(result => rank(result, query));
   }
 
   // The book's Theorem 4.2 has an anchor and comes before a paper's. Chapters come before the glossary,
@@ -66,10 +88,15 @@ document.addEventListener("DOMContentLoaded", () => {
 
   if (Search._performSearch) { // older versions of Sphinx keep their own search
     Search.query = typed => {
-      const queries = listQueries(typed.toLowerCase().trim().replace(/\s+/g, " "));
-      const find = query => Search._performSearch(...Search._parseQuery(query)).map(result => rank(result, query));
+      const plain = typed.toLowerCase().trim().replace(/\s+/g, " ");
+      const queries = [...new Set([plain, hyphenate(plain)])].flatMap(listQueries);
       const results = merge(queries.flatMap(find));
-      const [, stems, , words] = Search._parseQuery(queries.join(" ")); // last, because it stores what to highlight
+      const [, stems, , words] = Search._parseQuery(queries.flatMap(listWordings).join(" "));
+      for (const term of queries.join(" ").match(HYPHENATED) ?? []) {
+        stems.add(term); // the excerpt surrounds the last of these that the page has
+        words.add(term);
+      }
+      if (SPHINX_HIGHLIGHT_ENABLED) localStorage.setItem("sphinx_highlight_terms", [...words].join(" "));
       _displayNextItem(results, results.length, stems, words);
     };
   }

@@ -128,6 +128,17 @@ def test_a_search_finds_the_lesson_first(visitor):
     assert dict(zip(LESSON_OF, found, strict=True)) == LESSON_OF
 
 
+@pytest.mark.parametrize(("term", "chapter"), [("all-reduce", "all-reduce"), ("top-k", "differences")])
+def test_a_hyphenated_term_finds_only_pages_that_mention_it(visitor, term, chapter):
+    for query in (term, term.replace("-", "")):
+        paths = [address.partition("#")[0] for address in search(visitor, query)]
+        assert paths[0].endswith(f"/{chapter}.html")
+        assert "workbench/which-one.html" in paths
+        for path in set(paths):
+            article = (HTML / "book" / path).read_text(encoding="utf8").partition("<article")[2]
+            assert re.search(term.replace("-", "-?"), article, re.IGNORECASE), path
+
+
 def test_chapters_come_before_the_glossary_and_the_bibliography(visitor):
     results = list(search(visitor, "federated"))
     entry = results.index("appendix/glossary.html#term-federated-learning")
