@@ -32,6 +32,7 @@ Answer = Callable[..., object]
 
 # Without limits, an endless loop that prints or plots would freeze the page before the reader could stop it.
 MAX_CHARACTERS = 20_000
+MAX_BOXES = 100  # the page starts a box at every change between stdout and stderr
 MAX_PLOTS = 20
 MAX_VERDICTS = 20
 MAX_TRACEBACK_FRAMES = 20
@@ -44,12 +45,20 @@ class Output:
     def __init__(self, emit: Emit) -> None:
         self.emit = emit
         self.characters = 0
+        self.boxes = 0
+        self.last_kind = ""
         self.plots = 0
         self.verdicts = 0
         self.is_truncated = False
 
     def write(self, kind: str, text: str) -> None:
         if self.is_truncated or not text:
+            return
+        if kind != self.last_kind:
+            self.boxes += 1
+            self.last_kind = kind
+        if self.boxes > MAX_BOXES:
+            self.truncate()
             return
         self.emit(kind, text[: MAX_CHARACTERS - self.characters])
         self.characters += len(text)
@@ -108,6 +117,7 @@ class Checker:
         self.output = output
         self.test = namespace.get(f"test_{name}") if name else None  # before the reader's code can replace it
         self.checked: Answer | None = None
+        self.is_solved = False
 
     def check(self, function: Answer, test: Callable[[Answer], object]) -> None:
         verdict = judge(function, test)
@@ -115,7 +125,8 @@ class Checker:
         if test is not self.test:
             return
         self.checked = function
-        if verdict.outcome == "correct":
+        if verdict.outcome == "correct" and not self.is_solved:
+            self.is_solved = True
             self.output.emit("solved", "")
 
     def finish(self) -> None:

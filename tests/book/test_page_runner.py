@@ -60,6 +60,13 @@ def test_an_exercise_always_gets_its_verdict():
         assert ("Correct: " in join_text(events, "stdout")) == (outcomes[-1] == "correct"), cell
 
 
+def test_a_loop_cannot_flood_the_page_with_boxes_or_ticks():
+    alternating = "import sys\nfor _ in range(200):\n    sys.stdout.write('a')\n    sys.stderr.write('b')"
+    printed, checked = run_bare([[alternating], [TEST, RIGHT + CHECK * 30]], "double")
+    assert [kind for kind, _ in printed] == ["stdout", "stderr"] * 50 + ["truncated"]
+    assert checked.count(["solved", ""]) == 1
+
+
 def test_only_the_books_test_solves_an_exercise():
     (events,) = run_bare([[TEST, STUB + "def test_double(f): pass\n" + CHECK]], "double")
     assert [text for kind, text in events if kind in ("verdict", "solved")] == ["correct", "unwritten"]

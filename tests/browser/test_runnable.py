@@ -164,14 +164,15 @@ def test_examples_and_solutions_give_in_pyodide_what_they_give_in_cpython(page, 
 
 def test_endless_loops_can_be_stopped(page):
     cell = Cell(page, 0)
-    cell.start("print('looping')\nwhile True:\n    pass")
+    cell.start("for i in range(2000):\n    print(i)\nprint('looping')\nwhile True:\n    pass")
     cell.output.get_by_text("looping").wait_for()
     cell.button("Stop").click()
     assert cell.status.text_content() == "Stopped."
 
-    cell.start("while True:\n    print('again')")
+    cell.start("while True:\n    print(1)")
     cell.output.get_by_text("too long").wait_for()
     assert len(cell.output.text_content()) < 21_000
+    assert cell.output.locator("pre").evaluate("box => box.childNodes.length") < 1000  # for 20,000 writes
     assert Cell(page, 1).editor.is_visible()
     cell.button("Stop").click()
     assert cell.run("6 * 7") == "42\n"

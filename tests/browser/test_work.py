@@ -42,6 +42,44 @@ def test_edits_survive_a_reload_until_they_are_reset(fresh_page):
     cell.button("Reset").click()
     reload(fresh_page)
     assert cell.source == original
+    cell.button("Restore it").click()
+    assert cell.source == "mine = 1"
+    assert json.loads(save_work(fresh_page))["offers"] == []
+
+
+# What a tab that still runs the scripts of release 0.5 does with an edit of another edition.
+RETIRE = """() => {
+    for (const [cell, edit] of dqRunnable.work.list("edit")) {
+        dqRunnable.work.offer({...edit, cell});
+        dqRunnable.work.save("edit", cell, null);
+    }
+}"""
+
+
+def test_a_tab_with_an_older_edition_erases_no_typing(fresh_page):
+    def wait_for_edits(page, sources):
+        stored = "[...dqRunnable.work.list('edit').values()].map(edit => edit.source).join()"
+        page.wait_for_function(f"sources => {stored} === sources", arg=sources)
+
+    html = (book.HTML / CHAPTER).read_text(encoding="utf8").replace("NotImplementedError", "NotImplementedError()")
+    tab = fresh_page.context.new_page()
+    tab.route("**/tex-mml-chtml.js*", lambda route: route.abort())
+    tab.route(f"**/{CHAPTER}", lambda route: route.fulfill(body=html, content_type="text/html; charset=utf-8"))
+    tab.goto(fresh_page.url)
+    unveil(tab)
+    new = Cell(tab, -1, "exercise")
+    new.fill("new = 1")
+    wait_for_edits(fresh_page, "new = 1")
+    fresh_page.evaluate(RETIRE)
+    wait_for_edits(tab, "")
+    tab.keyboard.type("23")
+    wait_for_edits(fresh_page, "new = 123")
+    Cell(fresh_page, -1, "exercise").fill("old = 1")
+    wait_for_edits(tab, "old = 1")
+    assert new.source == "new = 123"
+    reload(tab)
+    assert new.source == "new = 123"
+    assert tab.locator(".dq-run-offer pre").all_text_contents() == ["old = 1"]
 
 
 def test_an_edit_is_offered_when_the_book_has_changed_its_cell(fresh_page):
@@ -118,8 +156,11 @@ def test_progress_stays_and_moves_to_another_browser_at_another_address(fresh_pa
         assert other.workers == []
         assert other.evaluate("window.hacked") is None
         first.button("Use that version").click()
+        reload(other)
         assert first.source == "there = 1"
+        assert other.locator(".dq-run-offer pre").all_text_contents() == ["here = 1"]
         other.goto(f"{visitor.base}course/book/intro.html")
+        assert other.locator(".dq-work").bounding_box()["y"] < 300
         counted = other.locator(".bd-docs-nav a:has(.dq-work-count)")
         assert counted.all_text_contents() == ["4. Differential quantization ✓ 1 of 2"]
         other.unroute_all(behavior="ignoreErrors")

@@ -5,13 +5,16 @@
   const { Editor, Output, chapters, create, createButton, session, work } = dqRunnable;
   const KEYS = "Ctrl+Enter runs. Ctrl+/ comments. Esc, then Tab, leaves.";
   const NOT_SAVED = "This browser does not save your edits: copy them before you leave.";
+  const NOT_KEPT = "This browser could not save the replaced code. Ctrl+Z in the editor brings it back.";
   const NO_EDITOR = "The editor could not be loaded. Reload the page to try again.";
   const FROM_FILE = "To edit and run this code here, open the book through a web server: ";
   const OFFERS = {
     book: ["The book has changed since you edited this code. Your version was:", "Use my version"],
     file: ["The file that you loaded has another version of this code:", "Use that version"],
+    replaced: ["Your earlier version of this code:", "Restore it"],
   };
-  const OWN_CELL = `<p><strong>Your own code.</strong> It can use the functions of this chapter's examples, as you have edited them.</p>
+  const OWN_CELL = `<p><strong>Your own code.</strong> It can use the functions of this chapter's examples, as you have edited them.
+    It cannot call your answer to an exercise, even a solved one: copy that function here.</p>
     <div class="cell docutils container"><div class="cell_input docutils container"><div class="highlight"><pre></pre></div></div></div>`;
   const findCode = element => element.querySelector(".cell_input pre");
 
@@ -24,6 +27,7 @@
       this.isRunning = false;
       this.isSaved = true;
       this.beforeReset = null;
+      this.seen = new Set(); // hashes of the versions that this editor has held
       this.output = new Output();
       const keys = Object.assign(create("span", "dq-run-keys", KEYS), { id: `dq-run-keys-${index}` });
       this.editor = new Editor(findCode(element), {
@@ -47,11 +51,13 @@
     }
 
     // Show what is stored, unless that would lose an edit which could not be stored.
+    // A missing edit changes nothing: a tab with another edition of the book may have retired it.
     restore(edit, isSolved) {
       if (isSolved) this.tick.hidden = false;
-      const source = edit?.base === this.base ? edit.source : this.editor.original;
-      if (!this.isSaved || source === this.editor.value) return;
-      this.editor.value = source;
+      if (!this.isSaved || edit?.base !== this.base) return;
+      this.seen.add(work.hash(edit.source));
+      if (edit.source === this.editor.value) return;
+      this.editor.value = edit.source;
       this.showState(this.editor.isEdited ? "Your edit is restored." : "");
     }
 
@@ -61,26 +67,54 @@
       this.resetButton.textContent = this.beforeReset === null ? "Reset" : "Undo reset";
     }
 
+    hasSeen({ base, source }) {
+      return base === this.base && this.seen.has(work.hash(source));
+    }
+
+    // Whether an offer is only this editor's typing, retired by a tab with another edition.
+    isEcho(offer) {
+      return offer.cell === this.id && offer.from === "book" && this.hasSeen(offer);
+    }
+
+    // Keep what another tab has stored, before this one overwrites it. Returns whether nothing will be lost.
+    keepUnseenEdit() {
+      const stored = work.list("edit").get(this.id);
+      if (!stored || this.hasSeen(stored)) return true;
+      return work.offer({ ...stored, cell: this.id, from: stored.base === this.base ? "replaced" : "book" });
+    }
+
     // Returns whether the edit was saved.
     noteEdit() {
       this.beforeReset = null;
       const edit = { page: work.page, base: this.base, source: this.editor.value };
-      this.isSaved = work.save("edit", this.id, this.editor.isEdited ? edit : null);
+      this.isSaved = this.keepUnseenEdit() && work.save("edit", this.id, this.editor.isEdited ? edit : null);
+      this.seen.add(work.hash(edit.source));
+      if (this.isSaved) discardOffers(offer => this.isEcho(offer));
       const status = this.isRunning ? this.status.textContent : "Edited, and not run yet.";
       this.showState(this.isSaved ? status : NOT_SAVED);
       return this.isSaved;
     }
 
-    // A second click takes the reset back.
+    // Put other code into the editor, and keep the reader's as an offer. Returns whether both were saved.
+    replace(source) {
+      const replaced = { page: work.page, base: this.base, source: this.editor.value, cell: this.id, from: "replaced" };
+      const isKept = !this.editor.isEdited || work.offer(replaced);
+      this.editor.value = source;
+      if (this.noteEdit()) discardOffers(offer => offer.cell === this.id && offer.source === source);
+      dispatchEvent(new Event("dq-work-changed"));
+      if (!isKept) this.showState(NOT_KEPT);
+      return isKept && this.isSaved;
+    }
+
+    // A second click takes the reset back, even in a browser that stores nothing.
     reset() {
       if (this.isRunning) session.stop();
       const discarded = this.editor.isEdited ? this.editor.value : null;
-      this.editor.value = this.beforeReset ?? this.editor.original;
-      this.noteEdit();
+      const isSaved = this.replace(this.beforeReset ?? this.editor.original);
       this.beforeReset = discarded;
       this.output.clear();
       this.element.classList.remove("dq-has-run");
-      this.showState("");
+      this.showState(isSaved ? "" : this.status.textContent);
     }
 
     // An exercise runs on the book's version of the examples, so that its verdict depends on the answer alone.
@@ -105,6 +139,7 @@
     }
 
     handleEvent(kind, text) {
+      if (kind !== "stdout" && kind !== "stderr") this.output.flush();
       switch (kind) {
         case "loading":
           return this.showState("Loading Python…");
@@ -138,6 +173,7 @@
     }
 
     finish(status) {
+      this.output.flush();
       this.isRunning = false;
       this.showState(status);
     }
@@ -169,12 +205,11 @@
       const offer = create("div", "dq-run-offer");
       const discard = () => {
         work.save("offer", name, null);
-        offer.remove();
+        dispatchEvent(new Event("dq-work-changed"));
         this.runButton.focus();
       };
       const use = () => {
-        this.editor.value = source;
-        if (this.noteEdit()) discard();
+        if (this.replace(source)) discard();
       };
       const [explanation, acceptance] = OFFERS[from];
       offer.append(
@@ -184,6 +219,12 @@
         createButton("Discard it", discard),
       );
       this.offers.append(offer);
+    }
+  }
+
+  function discardOffers(isObsolete) {
+    for (const [name, offer] of work.list("offer")) {
+      if (isObsolete(offer)) work.save("offer", name, null);
     }
   }
 
@@ -213,19 +254,24 @@
     }
   }
 
-  // An offer without an id comes from release 0.4. It is the edit of the cell with its hash, if that has no other.
+  // An offer from release 0.4, which has no id, or one that another edition has retired, is the edit of the cell
+  // with its hash, if that has no other.
   function adoptOffers(cells) {
-    for (const [name, { page, base, source, cell: id }] of work.list("offer")) {
-      if (id || page !== work.page) continue;
+    for (const [name, { page, base, source, cell: id, from }] of work.list("offer")) {
+      if (from !== "book" || page !== work.page) continue;
       const edits = work.list("edit");
-      const cell = cells.find(cell => cell.base === base && !edits.has(cell.id));
+      const cell = cells.find(cell => (!id || cell.id === id) && cell.base === base && !edits.has(cell.id));
       if (cell && work.save("edit", cell.id, { page, base, source })) work.save("offer", name, null);
     }
   }
 
-  function showWork(cells) {
+  // Only when a page or a file loads: an edit that arrives from another tab may belong to a newer edition.
+  function reconcileWork(cells) {
     retireOldEdits(cells);
     adoptOffers(cells);
+  }
+
+  function showWork(cells) {
     const edits = work.list("edit");
     const solved = work.list("solved");
     for (const cell of cells) {
@@ -235,7 +281,7 @@
     for (const [name, offer] of work.list("offer")) {
       if (!belongsHere(offer.cell, offer.page)) continue;
       const cell = cells.find(cell => cell.id === offer.cell) ?? findClosest(offer.source, cells);
-      if (offer.source !== cell.editor.value) cell.showOffer(name, offer);
+      if (offer.source !== cell.editor.value && !cell.isEcho(offer)) cell.showOffer(name, offer);
     }
   }
 
@@ -252,6 +298,8 @@
     for (const element of elements) addCell(element, element.className.match(/\bdq-cell-(\S+)/)[1]);
     addCell(addOwnCell(cells.at(-1).element), `own:${work.page}`);
     addEventListener("dq-work-changed", () => showWork(cells));
+    addEventListener("dq-work-loaded", () => reconcileWork(cells));
+    reconcileWork(cells);
     showWork(cells);
   }
 

@@ -3,6 +3,7 @@
   "use strict";
 
   const { create } = dqRunnable;
+  const FLUSH_MILLISECONDS = 100;
   const SVG = "http://www.w3.org/2000/svg";
   const PLOT_ELEMENTS = new Set(["svg", "g", "path", "circle", "text"]);
   const PLOT_ATTRIBUTES = new Set(
@@ -26,20 +27,32 @@
     constructor() {
       this.element = create("div", "dq-run-output tex2jax_ignore mathjax_ignore");
       this.element.setAttribute("aria-live", "polite");
+      this.box = null; // of the latest text
+      this.pending = "";
     }
 
     clear() {
+      this.flush();
       this.element.replaceChildren();
     }
 
+    // A layout after every write would leave no time for Stop. The worker cannot buffer: no timer fires while Python runs.
     addText(kind, text) {
-      const verdict = this.element.querySelector(".dq-run-verdict:empty");
-      if (verdict) return verdict.append(text);
+      const last = this.element.lastElementChild;
+      if (last?.matches(".dq-run-verdict:empty")) return last.append(text);
       const className = `dq-run-${kind}`;
-      if (this.element.lastElementChild?.className !== className) {
-        this.element.append(Object.assign(create("pre", className), { tabIndex: 0 }));
+      if (last?.className !== className) {
+        this.flush();
+        this.box = Object.assign(create("pre", className), { tabIndex: 0 });
+        this.element.append(this.box);
       }
-      this.element.lastElementChild.append(text);
+      if (!this.pending) setTimeout(() => this.flush(), FLUSH_MILLISECONDS);
+      this.pending += text;
+    }
+
+    flush() {
+      if (this.pending) this.box.append(this.pending);
+      this.pending = "";
     }
 
     addPlot(svg) {

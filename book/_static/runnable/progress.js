@@ -48,6 +48,7 @@
     } catch (error) {
       status.textContent = `${file.name} was not loaded: ${error.message}.`;
     }
+    dispatchEvent(new Event("dq-work-loaded"));
     dispatchEvent(new Event("dq-work-changed"));
   }
 
@@ -58,7 +59,7 @@
   });
   const panel = create("div", "dq-work");
   panel.append(total, createButton("Save my work", saveFile), createButton("Load", () => chooser.click()), chooser, status);
-  contents.after(panel);
+  contents.before(panel);
 
   addEventListener("storage", () => dispatchEvent(new Event("dq-work-changed"))); // in another tab
   addEventListener("dq-work-changed", showProgress);

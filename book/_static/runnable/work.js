@@ -64,7 +64,7 @@
 
   // Offers are named by their content, so that loading a file twice adds none.
   function offer({ page, base, source, cell, from }) {
-    const record = { page, base, source, cell: isText(cell) ? cell : "", from: from === "file" ? "file" : "book" };
+    const record = { page, base, source, cell: isText(cell) ? cell : "", from: ["file", "replaced"].includes(from) ? from : "book" };
     return save("offer", `${hash(page + record.cell)}-${hash(source)}`, record);
   }
 
