@@ -55,7 +55,11 @@ def test_a_table_in_a_later_frame_of_a_control_is_compared(monkeypatch):
     monkeypatch.setenv("DQLAB_BOOK", "1")
 
     def show_powers(base):
-        return display(dq.explore.explore(lambda n: pd.DataFrame({"x": [base**n]}), "A table with one power of the base.", n=[0, 2]))
+        return display(
+            dq.explore.explore(
+                lambda n: pd.DataFrame({"x": [base**n]}), "A table with one power of the base.", n=[0, 2]
+            )
+        )
 
     (difference,) = compare_outputs(show_powers(2), show_powers(3))
     assert "'4' is now '9'" in difference
