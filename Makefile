@@ -150,7 +150,7 @@ lab: $(LAB) ## open your own copies of the chapters and assignments, in notebook
 	@$(BIN)/jupyter lab notebooks
 
 bench: $(TEST) ## run the benchmarks
-	@for file in benchmarks/bench_*.py; do echo "== $$file"; $(BIN)/python $$file || exit 1; done
+	@for file in benchmarks/bench_*.py; do echo "== $$file"; DQLAB_PORTABLE_KERNELS= $(BIN)/python $$file || exit 1; done
 
 assignments: $(GRADE) ## students' notebooks, graders, solutions, handouts and exams from the masters (TERM=2027: a new term, which is stored)
 	@$(BIN)/python -m dqlab.grading.assignments $(NAMES) $(if $(filter command,$(origin TERM)),--term "$(TERM)")

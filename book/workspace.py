@@ -73,6 +73,13 @@ def update_workspace(root: Path, into: Path | None = None) -> list[str]:
     folder, sources, files = into or root / WORKSPACE, Sources(root), list_files(root)
     written, outdated = read_manifest(folder / MANIFEST), []
     contents = {name: convert_file(root, Copy(sources, name, files)) for name in files}
+    for name in sources.chapters:
+        if not sources.find_outputs(name):
+            remedy = f"make freeze ONLY=book/{name}"
+            print(
+                f"The code of {name} has changed, so its copy has no pictures and old numbers. Run: {remedy}",
+                file=sys.stderr,
+            )
     if sources.chapters:
         contents[CONTENTS] = format_contents(sources, files)
     for name, content in contents.items():

@@ -42,6 +42,8 @@ jobs:
           python-version: ${{ matrix.python }}
       - run: python -m pip install --constraint ${{ matrix.versions }} --editable . myst-nb pytest ml-dtypes
       - run: ${{ matrix.all && 'make dist' || 'python book/kernel_wheel.py' }}
+        env:
+          URL: ${{ vars.DQLAB_SITE_URL }} # only for a custom domain
       - name: Test the released messages with these kernels
         run: |
           dqlab install-kernels dist

@@ -16,7 +16,7 @@ from urllib.parse import urlsplit
 
 import click
 
-EXAMPLES = "\b\nExamples:\n  dqlab install-kernels https://github.com/YOU/STUDENTS\n  dqlab install-kernels dist"
+EXAMPLES = "\b\nExamples:\n  dqlab install-kernels https://github.com/YOU/COURSE\n  dqlab install-kernels dist"
 TIMEOUT = 5  # seconds without an answer: students wait for this command, and can do without the wheel
 
 
@@ -34,9 +34,11 @@ def install_kernels(address: str) -> None:
     """
     try:
         check_system()
-        if not is_installed():
-            with tempfile.TemporaryDirectory() as folder:
-                install_wheel(obtain_wheel(address or find_address(), Path(folder)))
+        if not address and is_installed():
+            click.echo("Compiled kernels are installed already. To renew them, run: dqlab install-kernels ADDRESS")
+            return
+        with tempfile.TemporaryDirectory() as folder:
+            install_wheel(obtain_wheel(address or find_address(), Path(folder)))
     except NotInstalled as reason:
         click.echo(f"No compiled kernels were installed: {reason}. dqlab compiles them on first use instead.")
         sys.exit(1)

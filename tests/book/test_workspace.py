@@ -1,6 +1,7 @@
 """The folder that `make lab` opens, and the rescue of work that was saved among the built pages."""
 
 import os
+import shutil
 import subprocess
 import sys
 
@@ -52,6 +53,15 @@ def test_the_workspace_has_chapters_and_assignments_but_no_masters(root):
     workspace.update_workspace(root)
     assert set(read_notebooks(root)) == {"part/one.ipynb", "part/two.ipynb", "coursework/task.ipynb"}
     assert not [name for name in workspace.list_files(ROOT) if "masters" in name]
+
+
+def test_a_chapter_without_current_outputs_is_named(root, capsys):
+    write(root / "_toc.yml", (ROOT / "_toc.yml").read_text("utf8"))
+    shutil.rmtree(root / "book")
+    shutil.copytree(ROOT / "book", root / "book", ignore=shutil.ignore_patterns("lattices.json", "masters"))
+    workspace.update_workspace(root)
+    (line,) = capsys.readouterr().err.splitlines()
+    assert line.endswith("make freeze ONLY=book/differential/lattices.ipynb")
 
 
 def test_unchanged_notebooks_are_updated_and_changed_ones_never(root):

@@ -41,9 +41,7 @@ print(norm.hex(), solution(1), len(recorder.buffer), len(portable.find_folders()
 
 
 def run_python(python, arguments, folder, **variables):
-    inherited = {
-        name: value for name, value in os.environ.items() if not name.startswith(("NUMBA_", "DQLAB_", "GITHUB_"))
-    }
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("NUMBA_", "DQLAB_"))}
     own = {"PYTHONPATH": str(ROOT), "NUMBA_CACHE_DIR": str(folder / "cache"), "no_proxy": "127.0.0.1"}
     done = subprocess.run(
         [python, *arguments], cwd=folder, env=inherited | own | variables, capture_output=True, text=True
@@ -77,15 +75,27 @@ def host(built, tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def student(host, tmp_path_factory):
-    """A clone with an environment, in which the wheel was installed as `make lab` does it."""
+    """An environment in which the wheel was installed as a notebook's first cell does it."""
     folder = tmp_path_factory.mktemp("student")
     venv.create(folder, symlinks=True)
     (site,) = folder.glob("lib/*/site-packages")
     (site / "lent.pth").write_text(sysconfig.get_path("purelib"))
-    (folder / "_toc.yml").touch()
-    subprocess.run(f"git init -q && git remote add origin {host}/course.git", shell=True, cwd=folder, check=True)
-    run_python(folder / "bin/python", ["-m", "dqlab.command", "install-kernels"], folder)
+    run_python(folder / "bin/python", ["-m", "dqlab.command", "install-kernels", f"{host}/course.git@main"], folder)
     return folder
+
+
+def test_make_lab_takes_a_missing_wheel_from_the_origin_and_an_address_renews_it(host, built, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("DQLAB_OFFLINE")
+    monkeypatch.delenv("GITHUB_REPOSITORY", raising=False)
+    monkeypatch.setenv("no_proxy", "127.0.0.1")
+    subprocess.run(f"touch _toc.yml && git init -q && git remote add origin {host}/course.git", shell=True, check=True)
+    installed = []
+    monkeypatch.setattr(kernels, "install_wheel", lambda file: installed.append(file.read_bytes()))
+    monkeypatch.setattr(kernels, "is_installed", lambda: bool(installed))
+    for arguments, count in [([], 1), ([], 1), ([str(built.parent)], 2)]:
+        assert CliRunner().invoke(main, ["install-kernels", *arguments]).exit_code == 0
+        assert installed == [built.read_bytes()] * count
 
 
 def test_the_wheel_has_only_the_librarys_kernels(built):

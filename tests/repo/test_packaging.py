@@ -114,7 +114,7 @@ def test_colab_keeps_its_packages():
 
     from packaging.requirements import Requirement
 
-    colab = dict(re.findall(r"(\w+)==(.+)", (ROOT / ".ci" / "colab.txt").read_text("utf8")))
+    colab = dict(re.findall(r"([\w-]+)==(.+)", (ROOT / ".ci" / "colab.txt").read_text("utf8")))
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf8"))["project"]
     needs = {need.name: need.specifier for need in map(Requirement, project["dependencies"]) if not need.marker}
     assert [name for name, version in colab.items() if not needs[name].contains(version)] == []

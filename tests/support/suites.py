@@ -37,6 +37,7 @@ ESSENTIAL = [
     "book/test_lessons.py",
     "book/test_notebooks.py",
     "browser/test_pages.py",
+    "command/test_kernel_wheel.py",
     "comparison/test_compare.py",
     "compat",
     "compression/test_transform.py",

@@ -119,6 +119,7 @@ def _render_notebooks(root: Path, tracked: list[str]) -> dict[str, bytes]:
         done = subprocess.run(command, cwd=root, capture_output=True, encoding="utf8", errors="replace")
         if done.returncode:
             raise ValueError(f"the notebooks of the folder {NOTEBOOKS} could not be written:\n{done.stderr}")
+        sys.stderr.write(done.stderr)  # it names the chapters whose stored outputs are outdated
         made = {path.relative_to(folder).as_posix(): path for path in Path(folder).rglob("*") if path.is_file()}
         return {
             f"{NOTEBOOKS}/{name}": path.read_bytes()
