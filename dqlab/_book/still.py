@@ -6,23 +6,18 @@ start with, and questions a list of answers.
 
 from __future__ import annotations
 
-import html
-import os
 import re
-import sys
-from base64 import b64encode
 from collections.abc import Mapping
 
+from ..lessons._images import embed_drawings
 from .notebook import GLUED, Json
 
-DRAWING = re.compile(r"<svg\b.*?</svg>", re.DOTALL)
 STAGE = re.compile(r'<div class="dq-stage">(.*?)</div>\s*<noscript>', re.DOTALL)
 WORDS = re.compile(r'<p class="dq-said"[^>]*>([^<]+)</p>|<figcaption>([^<]+)</figcaption></figure>$')
 SHEET = re.compile(r"<style\b.*?</style>", re.DOTALL)
 QUESTION = re.compile(r'</legend><p id="[\w-]+">(.*?)</p><div role="radiogroup"', re.DOTALL)
 ANSWER = re.compile(r'autocomplete="off"> <span>(.*?)</span></label>', re.DOTALL)
 FOR_CONTROLS = "Run this cell, and those above it, for the controls."
-WITH_TRUST = "<style>.dq-trusted{display:block!important}.dq-untrusted{display:none}</style>"
 WAITS = {
     "output_type": "stream",
     "name": "stdout",
@@ -67,28 +62,6 @@ def still_html(page: str) -> str:
     return embed_drawings(SHEET.sub("", page))
 
 
-def embed_drawings(page: str) -> str:
-    """Replace inline SVG by images, which need no trust."""
-    return DRAWING.sub(image, page)
-
-
-def add_fallback_images(page: str) -> str:
-    """In a reader's notebook, put an image beside each drawing. It shows where JupyterLab removes style sheets and SVG.
-
-    A notebook that came with outputs stays untrusted until its reader has run every cell.
-    """
-    shell = sys.modules["IPython"].get_ipython() if "IPython" in sys.modules else None
-    is_built_or_graded = os.environ.get("DQLAB_BOOK") == "1" or "DQLAB_STUDENT" in os.environ
-    if is_built_or_graded or not hasattr(shell, "kernel"):
-        return page
-
-    def add_image(found: re.Match[str]) -> str:
-        drawing = f'<div class="dq-trusted" style="display:none">{found[0]}</div>'
-        return f'{WITH_TRUST}{drawing}<div class="dq-untrusted">{image(found)}</div>'
-
-    return DRAWING.sub(add_image, page)
-
-
 def asked(page: str) -> str:
     """A question and its answers, without what says which is right."""
     answers = "".join(f"<li>{answer}</li>" for answer in ANSWER.findall(page))
@@ -96,17 +69,3 @@ def asked(page: str) -> str:
     return (
         f'<p><strong>Predict, then run.</strong> {words}</p><ol type="a">{answers}</ol><p>Run this cell to choose.</p>'
     )
-
-
-def image(found: re.Match[str]) -> str:
-    """An SVG drawing as an image. It cannot see the colours around it, so that it brings its own ground."""
-    svg = found[0]
-    if "xmlns=" not in svg:  # optional within HTML, but not in an image
-        svg = svg.replace("<svg", '<svg xmlns="http://www.w3.org/2000/svg"', 1)
-    label = re.search(r'aria-label="([^"]*)"', svg)
-    width = re.search(r"max-width:(\d+)px", svg)
-    svg = svg.replace("<svg ", '<svg color="#222" ', 1).replace('style="', 'style="background:#fff;', 1)
-    alt = html.escape(html.unescape(label[1])) if label else ""
-    size = f' width="{width[1]}"' if width else ""
-    source = f"data:image/svg+xml;base64,{b64encode(svg.encode()).decode()}"
-    return f'<center><img alt="{alt}"{size} src="{source}"></center>'  # where it stands once the cell has run

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from dqlab._book.still import FOR_CONTROLS, embed_drawings
+from dqlab._book.still import FOR_CONTROLS
 from dqlab.explore._widgets import build_mimebundle
+from dqlab.lessons._images import embed_drawings
 
 if TYPE_CHECKING:
     from ipywidgets import VBox

@@ -105,7 +105,7 @@ class Picture:
             file.write(self.svg)
 
     def _repr_mimebundle_(self, include: Any = None, exclude: Any = None) -> dict[str, str]:
-        from dqlab._book.still import add_fallback_images
+        from dqlab.lessons._images import add_fallback_images
 
         return {"text/html": add_fallback_images(self.html), "text/plain": self.alt}
 

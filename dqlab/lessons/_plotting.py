@@ -15,6 +15,7 @@ from numpy.typing import ArrayLike
 
 from ._axes import Axis, Values, fit_axis, format_number, transform
 from ._drawing import Curve, colour_curves, draw_svg
+from ._images import add_fallback_images
 
 Arguments = ParamSpec("Arguments")
 
@@ -32,11 +33,7 @@ class Plot:
         if self.caption:
             caption = f'<figcaption style="color:inherit;font-weight:400">{html.escape(self.caption)}</figcaption>'
         opening = '<figure class="dq-picture tex2jax_process mathjax_process" style="margin:1em 0">'
-        page = f"{opening}{self.svg}{caption}</figure>"
-        if "ipykernel" in sys.modules:  # never in the browser, which has no other part of dqlab
-            from dqlab._book.still import add_fallback_images
-
-            page = add_fallback_images(page)
+        page = add_fallback_images(f"{opening}{self.svg}{caption}</figure>")
         return {"text/html": page, "text/plain": self.alt}
 
     def __repr__(self) -> str:
