@@ -4,11 +4,13 @@ from pathlib import Path
 
 import pandas as pd
 from long_run.results import FOLDER, SEEDS, STEPS, Run, list_runs, list_tuning, parse_setting, read_runs
+from matplotlib.figure import Figure
 
 import dqlab as dq
 from dqlab.experiments.which_one.long_run import SUMMARY, format_losses
 from dqlab.figures import PALETTE, Line
 
+PICTURE = FOLDER / "scratch.png"
 LINES = {
     "Rounds": Line(PALETTE["blue"], "o", "solid"),
     "SparseLoCo": Line(PALETTE["red"], "s", "dashed"),
@@ -88,7 +90,7 @@ def describe_plot(rows: pd.DataFrame) -> str:
     return f"Final test loss against megabytes per worker: {points}."
 
 
-def plot_losses(rows: pd.DataFrame, title: str) -> dq.figures.Picture:
+def draw_losses(rows: pd.DataFrame) -> Figure:
     with dq.figures.style():
         figure, axes = dq.figures.canvas(5.4, 5.0)
         for method, line in LINES.items():
@@ -106,8 +108,19 @@ def plot_losses(rows: pd.DataFrame, title: str) -> dq.figures.Picture:
         axes.set_xticks([1, 10, 100, 1000], ["1", "10", "100", "1000"])
         axes.set(xlabel="MB sent per worker", ylabel="final test loss")
         figure.legend(loc="outside upper center", ncols=2, columnspacing=0.8, handlelength=1.6)
+    return figure
+
+
+def plot_losses(rows: pd.DataFrame, title: str) -> dq.figures.Picture:
     caption = f"{title}, on four workers. Lower left is better; bars span three seeds. The three curves are tuned."
-    return dq.figures.show(figure, describe_plot(rows), caption)
+    return dq.figures.show(draw_losses(rows), describe_plot(rows), caption)
+
+
+def save_for_readme(rows: pd.DataFrame) -> None:
+    """The ground is white, because GitHub's dark theme does not recolour a picture."""
+    metadata = {"Description": describe_plot(rows)}
+    with dq.figures.style():
+        draw_losses(rows).savefig(PICTURE, dpi=160, facecolor="white", transparent=False, metadata=metadata)
 
 
 def main() -> None:
@@ -117,6 +130,7 @@ def main() -> None:
         files[FOLDER / f"{task}.html"] = plot_losses(summary.loc[task], title).html + "\n"
     for path, text in files.items():
         path.write_text(text, encoding="utf8")
+    save_for_readme(summary.loc["scratch"])
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@ import importlib
 
 import numpy as np
 import pytest
+from PIL import Image
 
 from tests.conftest import ROOT
 
@@ -34,6 +35,8 @@ def test_tables_and_figures_are_those_of_the_planned_runs():
         assert path.read_text(encoding="utf8") == text
     for task in page.TITLES:
         assert page.describe_plot(SUMMARY.loc[task]) in (results.FOLDER / f"{task}.html").read_text(encoding="utf8")
+    with Image.open(page.PICTURE) as picture:
+        assert picture.info["Description"] == page.describe_plot(SCRATCH)
 
 
 def test_both_tasks_need_communication():
@@ -62,6 +65,11 @@ def test_sparseloco_wins_from_scratch():
     assert f"{low:.1f} to {high:.1f} times" in README
     assert beats(SCRATCH, "exact", "DiLoCo")
     assert ties(SCRATCH, "hook", "PowerSGD")
+
+
+def test_the_readme_quotes_the_table():
+    for name in "exact", "DiLoCo", "SparseLoCo 48":
+        assert f"{SCRATCH.loss[name]:.2f} with {SCRATCH.megabytes[name]:,.0f} MB" in README
 
 
 def test_rounds_wins_the_fine_tuning_but_not_on_data_split_by_class():
