@@ -4,7 +4,7 @@
    chapter: differential/bit-bottleneck, function: dqlab.algorithms.Run.contraction_factor,
    test: "tests/papers/lin/test_claims_gradient_descent.py::test_definition_1_contraction_factor", verdict: holds,
    note: "Measured at finite T with the first distance divided out, which removes an O(1/T) bias."}
-- {id: "lin:fig-1", paper: lin, kind: Figure, number: "1", title: "One worker, one server, nR bits an iteration",
+- {id: "lin:fig-1", paper: lin, kind: Figure, number: "1", title: "One worker, one server, nR bits per iteration",
    chapter: differential/bit-bottleneck, function: dqlab.quantizers.send,
    test: "tests/papers/lin/test_claims_gradient_descent.py::test_figure_1_only_messages_cross", verdict: holds}
 - {id: "lin:eq-4", paper: lin, kind: Equation, number: "(4)", title: "No quantized gradient descent beats max(σ_GD, 2^-R)",
@@ -75,7 +75,7 @@
    chapter: differential/differential-quantization, function: dqlab.theory.lin.own_norm_distance,
    test: "tests/papers/lin/test_own_norm.py::test_every_input_is_in_its_range_and_the_theorem_holds", verdict: tight,
    note: "Not in the paper. Nothing is faster: 2^-R by counting, σ_GD since no server is faster than its ranges. See Errata N13."}
-- {id: "lin:every-rate", paper: lin, kind: Theorem, number: "beyond III.1", title: "One coordinate a message: 2^-R at every rate at which a message says more than one thing",
+- {id: "lin:every-rate", paper: lin, kind: Theorem, number: "beyond III.1", title: "One coordinate per message: 2^-R at every rate at which a message says more than one thing",
    chapter: differential/differential-quantization, function: dqlab.quantizers.InTurns,
    test: "tests/papers/lin/test_claims_gradient_descent.py::test_every_rate_is_attained", verdict: tight}
 - {id: "lin:digit", paper: lin, kind: Remark, number: "beyond (3)", title: "A digit costs log₂ 10 bits per dimension, at rates from 1/n to the lossless rate",
@@ -246,7 +246,7 @@
    chapter: differential/momentum, function: dqlab.theory.lin.own_norm_hb_distance,
    test: "tests/papers/lin/test_own_norm_momentum.py::test_every_method_pays_about_a_bit_for_a_bit", verdict: holds,
    note: "Proved in the limit of high accuracy, for 1/n <= R <= log2(1/σ); measured within 20 % from 1e-6 to 1e-11."}
-- {id: "lin:momentum-noisy", paper: lin, kind: Remark, number: "beyond Algorithm 5", title: "Stochastic gradient descent loses nothing in the long run with one bit a coordinate",
+- {id: "lin:momentum-noisy", paper: lin, kind: Remark, number: "beyond Algorithm 5", title: "Stochastic gradient descent loses nothing in the long run with one bit per coordinate",
    chapter: differential/momentum, function: dqlab.theory.lin.own_norm_noisy_error,
    test: "tests/papers/lin/test_own_norm_noisy.py::test_a_bit_or_less_is_enough_for_noisy_gradients", verdict: holds}
 
@@ -333,7 +333,7 @@
 - {id: "lin:hidden-momentum", paper: lin, kind: Theorem, number: "beyond IV.1", title: "Constant coefficients and gradients alone do not make σ_GD a lower bound",
    chapter: differential/converses, function: dqlab.theory.lin.tmm_parameters,
    test: "tests/papers/lin/test_claims_converses.py::test_errors_may_carry_momentum", verdict: holds,
-   note: "Not in the paper: errors of a stretched quantizer carry the last step. κ = 400, 16 bits per dimension, below 0.975 a step where σ_GD = 0.995. See Errata N10."}
+   note: "Not in the paper: errors of a stretched quantizer carry the last step. κ = 400, 16 bits per dimension, below 0.975 per step where σ_GD = 0.995. See Errata N10."}
 - {id: "lin:thm-IV.1-dq-gd", paper: lin, kind: Theorem, number: "beyond IV.1", title: "DQ-GD is c σ_GD^T D away at every T, c > 0, above log₂(ρ_n (3κ + 1)/(κ - 1)) bits",
    chapter: differential/converses, function: dqlab.theory.lin.dq_gd_no_faster_threshold,
    test: "tests/papers/lin/test_claims_converses.py::test_dq_gd_is_no_faster_than_gd_above_a_rate", verdict: holds,
@@ -1095,11 +1095,11 @@
 - {id: "reisizadeh:empty-batches", paper: reisizadeh, kind: Remark, number: "beyond Algorithm 1", title: "Mean and variance of a gradient whose batch may be empty",
    chapter: collaborative/stragglers-and-deadlines, function: dqlab.theory.reisizadeh.noise_with_empty_batches,
    test: "tests/papers/reisizadeh/test_claims_clock.py::test_gradients_of_batches_that_may_be_empty", verdict: tight}
-- {id: "reisizadeh:grid-bits", paper: reisizadeh, kind: Remark, number: "beyond 7.1", title: "A grid of s decimal digits on [-1, 1] takes ⌈log₂(2·10^s + 1)⌉ bits a coordinate",
+- {id: "reisizadeh:grid-bits", paper: reisizadeh, kind: Remark, number: "beyond 7.1", title: "A grid of s decimal digits on [-1, 1] takes ⌈log₂(2·10^s + 1)⌉ bits per coordinate",
    chapter: collaborative/stragglers-and-deadlines, function: dqlab.theory.reisizadeh.grid_bits,
    test: "tests/papers/reisizadeh/test_claims_clock.py::test_bits_of_a_decimal_grid", verdict: tight,
    note: "11 bits for s = 3 and 18 for s = 5. The experiments' clock charges s/16 of a full number: right for 64 bits, which have 16 digits, and nearly twice too little for 32."}
-- {id: "reisizadeh:asynchronous", paper: reisizadeh, kind: Remark, number: "beyond the supplement", title: "Asynchronous nodes: events at cumulative sums of b/V + T_c, one in b E[1/V] + T_c seconds a node",
+- {id: "reisizadeh:asynchronous", paper: reisizadeh, kind: Remark, number: "beyond the supplement", title: "Asynchronous nodes: events at cumulative sums of b/V + T_c, one in b E[1/V] + T_c seconds per node",
    chapter: collaborative/stragglers-and-deadlines, function: dqlab.algorithms.async_dsgd,
    test: "tests/papers/reisizadeh/test_claims_algorithms.py::test_asynchronous_nodes_have_events_at_their_own_rate", verdict: holds,
    note: "Where the same nodes are always slow, the others have more events, and their data more weight."}

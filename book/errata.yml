@@ -288,7 +288,7 @@
     number of variables, falls by $1-\frac1{\sqrt\kappa}$ a step in the long run. Triple momentum attains that
     ({cite:t}`taylor2023`).
   evidence: >-
-    At $\kappa=25$ the exact least distance falls by 0.8 a step, where $\sigma_{\mathrm{HB}}=0.666667$.
+    At $\kappa=25$ the exact least distance falls by 0.8 per step, where $\sigma_{\mathrm{HB}}=0.666667$.
   test: tests/papers/lin/test_errata_heavy_ball.py::test_B17_what_is_optimal
   chapter: differential/heavy-ball
 - id: B18
@@ -457,7 +457,7 @@
     errors can carry momentum, and at high rates the factor comes near to $1-\frac1{\sqrt\kappa}<\sigma_{\mathrm{GD}}$.
   evidence: >-
     $\kappa=100$, where $\sigma_{\mathrm{GD}}=0.980$, and 2 bits on the line: a scheme that obeys (48)-(50) at every step,
-    with ranges fixed in advance, brings all 48 quadratics tried within a factor of 0.29 a step over 22 steps.
+    with ranges fixed in advance, brings all 48 quadratics tried within a factor of 0.29 per step over 22 steps.
   test: tests/papers/lin/test_errata_converses.py::test_N10_the_worker_may_dictate
   chapter: differential/converses
 - id: N11
@@ -505,7 +505,7 @@
     $\rho_n2^{-R}$ in both formulas, and the factor is $\max\{\sigma_{\mathrm{GD}},2^{-R}\}$ in every dimension.
   evidence: >-
     One bit per dimension, $\kappa=10$ and $n=300$: with (22) the distance grows past $10^6$ in 40 steps, with the sharper
-    ranges the run contracts by less than 0.85 a step, and no input leaves its cube.
+    ranges the run contracts by less than 0.85 per step, and no input leaves its cube.
   test: tests/papers/lin/test_own_norm.py::test_one_bit_in_three_hundred_dimensions
   chapter: differential/differential-quantization
 
@@ -1289,7 +1289,7 @@
     Above 1 the norm is the larger of $|1-\varepsilon(1-\lambda_2)|^k$ and $|1-\varepsilon(1-\lambda_n)|^k$.
   evidence: >-
     With eigenvalues $\frac12$ and $-\frac12$ and $\varepsilon=1.9$ the expression is 0.05, and the nodes run apart by a
-    factor of 1.85 a step.
+    factor of 1.85 per step.
   test: tests/papers/reisizadeh/test_errata_nonconvex.py::test_C21_above_1_epsilon_needs_another_contraction
   chapter: collaborative/non-convex
 

@@ -119,14 +119,14 @@ def check(subject: Any, problem: Any = None, quantizer: Any = None) -> Report:
     >>> import dqlab as dq
     >>> dq.testing.check(dq.quantizers.ScaledSign(dim=5))
     ScaledSign(dim=5): 7 of 7 contracts hold
-      holds   Its arrays are whole: finite, one number a coordinate, and the input is unchanged.
+      holds   Its arrays are whole: finite, one number per coordinate, and the input is unchanged.
       holds   Messages are exact: what is unpacked are the codes, and every bit is counted.
       holds   The receiver computes the vector that a simulation uses, to the last bit.
       holds   A range four times as large serves vectors four times as long.
       holds   Float32 goes the same way.
       holds   Equal randomness gives equal codes, and the decoder needs none.
       holds   Damaged messages are refused.
-      seen    37 bits a message, 7.4 a coordinate.
+      seen    37 bits per message, 7.4 per coordinate.
       seen    Biased: the mean of 2000 draws is off by 61% of the vector's length.
     """
     if isinstance(subject, type):
@@ -205,7 +205,7 @@ def inputs(quantizer: Any, count: int = 10, scale: float = 1.0, seed: int = 0) -
 
 
 def arrays(quantizer: Any) -> None:
-    """Its arrays are whole: finite, one number a coordinate, and the input is unchanged."""
+    """Its arrays are whole: finite, one number per coordinate, and the input is unchanged."""
     for scale in SCALES:
         for u in inputs(quantizer, scale=scale):
             before = u.copy()
@@ -312,7 +312,7 @@ def length(quantizer: Any) -> str:
     if tail.has(quantizer):
         sizes = [dqq.send(quantizer, u).nbits for u in inputs(quantizer)]
         return f"{min(sizes)} to {max(sizes)} bits per message on test vectors; {size} at most."
-    return f"{size} bits a message, {size / quantizer.dim:.3g} a coordinate."
+    return f"{size} bits per message, {size / quantizer.dim:.3g} per coordinate."
 
 
 def mean(quantizer: Any) -> str:

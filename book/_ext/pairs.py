@@ -133,7 +133,7 @@ def word(said: str) -> str:
 
 
 class Pairs(SphinxDirective):
-    """A row a quantizer, a column for one method of every family."""
+    """One row per quantizer, a column for one method of every family."""
 
     def run(self) -> list[Any]:
         rows = [["", *(f"`{name}`" for name in SHOWN)], ["---"] * (len(SHOWN) + 1)]

@@ -160,7 +160,7 @@ def _start(problem, quantizers, steps, x0, D, stepsize, ranges):
     prescribed = ranges is None or callable(ranges)
     if prescribed and not isinstance(problem, MeanOfProblems):
         raise TypeError(
-            f"problem: expected a MeanOfProblems, one problem a worker, got {type(problem).__name__}; for other problems "
+            f"problem: expected a MeanOfProblems, one problem per worker, got {type(problem).__name__}; for other problems "
             f"give ranges, or run the class EF21, which needs none"
         )
     steps, x0, given = start(problem, None, steps, x0, D, ranges)

@@ -64,7 +64,7 @@ def unpack_fixed(message, size, width):
 
 def _check_width(width):
     if _checks.integer(width, "width", 1) > 64:
-        raise ValueError(f"width: expected 1 to 64 bits a code, got {width}")
+        raise ValueError(f"width: expected 1 to 64 bits per code, got {width}")
     return int(width)
 
 

@@ -35,7 +35,7 @@ class Count(click.ParamType):
 @click.command(epilog=EXAMPLES)
 @click.argument("quantizer", required=False)
 @click.argument("options", nargs=-1, metavar="[NAME=VALUE]...")
-@click.option("--dim", type=Count(), required=True, help="How many numbers a message stands for.")
+@click.option("--dim", type=Count(), required=True, help="The dimension of the vector.")
 @click.option(
     "--up", type=click.FloatRange(min=0, min_open=True), help="Bits per second, for the time that a message takes."
 )
@@ -68,7 +68,9 @@ def bits(quantizer: str | None, options: tuple[str, ...], dim: int, up: float | 
         most, least = ("at most ", "at least ") if varies else ("", "")
         time = f", {size / up:.3g} s" if up else ""
         share = f"{least}{64 * dim / size:.3g} times fewer than float64"
-        click.echo(f"{one:{width}}  {most}{size:,} bits ({of_bytes(size)}{time}), {size / dim:.3g} a number, {share}")
+        click.echo(
+            f"{one:{width}}  {most}{size:,} bits ({of_bytes(size)}{time}), {size / dim:.3g} per coordinate, {share}"
+        )
 
 
 def option(text: str) -> tuple[str, Any]:

@@ -75,7 +75,7 @@ def network(
         places, around = _one_a_node(positions, nodes, "positions", 2), np.zeros(len(edges), bool)
     names = [str(node) for node in range(nodes)] if labels is True else list(labels or [])
     if names and len(names) != nodes:
-        raise ValueError(f"labels: expected {nodes}, one a node, got {len(names)}")
+        raise ValueError(f"labels: expected {nodes}, one per node, got {len(names)}")
     across, up = np.ptp(places, axis=0) + 0.3 * np.ptp(places)
     figure, axes = canvas(4.6, 4.6 * min(up / across, 1.0) + (0.0 if title is None else 0.3))
     with style():
@@ -165,7 +165,7 @@ def timeline(
 def _one_a_node(given: Any, nodes: int, name: str, columns: int = 0) -> np.ndarray:
     array, shape = np.asarray(given, dtype=float), (nodes, columns) if columns else (nodes,)
     if array.shape != shape or not np.isfinite(array).all():
-        raise ValueError(f"{name}: expected finite numbers of shape {shape}, one row a node, got shape {array.shape}")
+        raise ValueError(f"{name}: expected finite numbers of shape {shape}, one row per node, got shape {array.shape}")
     return array
 
 

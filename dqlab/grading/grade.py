@@ -365,7 +365,7 @@ def main(arguments=None, prog=None):
         "--time", type=float, default=120.0, help="seconds of processor time for a submission (default: 120)"
     )
     parser.add_argument("--memory", type=float, default=4.0, help="GB for a submission (default: 4)")
-    parser.add_argument("--jobs", type=int, help="how many at a time (default: one a core)")
+    parser.add_argument("--jobs", type=int, help="how many at a time (default: one per core)")
     parser.add_argument("--root", type=Path, default=Path.cwd(), help="the project's folder (default: here)")
     given = parser.parse_args(arguments)
     if given.time <= 0 or given.memory <= 0 or given.jobs is not None and given.jobs < 1:

@@ -98,7 +98,7 @@ def _each_value(problem, X):
 def node_gradients(problem, X, out=None):
     """The exact gradients of f_1 at x_1, ..., f_n at x_n: n times the gradient of F, equation (12).
 
-    Both are arrays of shape (nodes, dim), a row a node. `out`, where they go, is optional in Python, which gets it back.
+    Both are arrays of shape (nodes, dim), one row per node. `out`, where they go, is optional in Python, which gets it back.
 
     Examples
     --------
@@ -154,7 +154,7 @@ def sample_gradient(problem, i, x, size, rng=None, out=None):
 def sample_gradients(problem, X, sizes, rng=None, out=None):
     """Every node's stochastic gradient at its own model: ``sample_gradient`` of node 0, 1, ..., one after the other.
 
-    X and `out` have shape (nodes, dim), a row a node, and `sizes` are |S_1|, ..., |S_n|.
+    X and `out` have shape (nodes, dim), one row per node, and `sizes` are |S_1|, ..., |S_n|.
 
     Examples
     --------
@@ -166,7 +166,7 @@ def sample_gradients(problem, X, sizes, rng=None, out=None):
     X = _models(problem, X)
     sizes = np.asarray(_checks.unmasked(sizes, "sizes"))
     if sizes.dtype.kind not in "iu" or sizes.shape != X.shape[:1] or sizes.min() < 0:
-        raise ValueError(f"sizes: expected {X.shape[0]} integers >= 0, one a node, got {sizes!r}")
+        raise ValueError(f"sizes: expected {X.shape[0]} integers >= 0, one per node, got {sizes!r}")
     out = _room(out, X.shape)
     sample_gradients.kernel(problem)(problem, X, np.ascontiguousarray(sizes, np.int64), _samples(rng), out)
     return out
@@ -213,7 +213,7 @@ def _models(problem, X):
     """The models of all nodes."""
     X, nodes = _checks.matrix(X, "X"), _nodes_of(problem)
     if X.shape != (nodes, problem.dim):
-        raise ValueError(f"X: expected shape {(nodes, problem.dim)}, a row a node, got {X.shape}")
+        raise ValueError(f"X: expected shape {(nodes, problem.dim)}, one row per node, got {X.shape}")
     return X
 
 

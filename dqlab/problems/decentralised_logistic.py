@@ -38,7 +38,7 @@ class DecentralisedLogistic(LogisticLoss, DealtRows, _Fields):
     rows, y : DenseRows or SparseRows, and array
         The data in the order of the nodes, labels -1 and +1.
     nodes, samples : int
-        n, and m rows a node.
+        n, and m rows per node.
     minimiser : array
         x*, by Newton's method and certified: |gradient| / mu is at most 1e-8 (1 + |x|). Empty if strength = 0.
     L, mu : float

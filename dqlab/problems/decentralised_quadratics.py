@@ -117,7 +117,7 @@ class DecentralisedQuadratics(Smooth, _Fields):
             0: all nodes draw from one population, as Lemma 1 has it, with its minimiser in `centre`. More: the nodes' own
             populations have their minimisers at this distance from one point, and each its own order of the curvatures.
         noise : float
-            gamma**2 >= 0. Of the samples at hand it is a little less, see `node_noise`; 0 of one sample a node.
+            gamma**2 >= 0. Of the samples at hand it is a little less, see `node_noise`; 0 of one sample per node.
 
         Examples
         --------

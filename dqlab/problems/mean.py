@@ -32,7 +32,7 @@ class _Fields(NamedTuple):
 
 @problem
 class MeanOfProblems(MeanOfWorkers, Smooth, _Fields):
-    """f(x) = (f_1(x) + ... + f_K(x)) / K, equation (59): one problem a worker.
+    """f(x) = (f_1(x) + ... + f_K(x)) / K, equation (59): one problem per worker.
 
     `problems` is a sequence of K >= 1 problems of one class and one dimension. If they are not compiled, neither is
     their mean.
@@ -151,7 +151,7 @@ def _checked(problems):
     """`problems` as a tuple of at least one, all of one class and one dimension."""
     problems = tuple(problems) if type(problems) in (list, tuple) else problems
     if not isinstance(problems, tuple) or hasattr(problems, "_fields"):
-        raise TypeError(f"problems: expected a sequence of problems, one a worker, got {type(problems).__name__}")
+        raise TypeError(f"problems: expected a sequence of problems, one per worker, got {type(problems).__name__}")
     if not problems:
         raise ValueError("problems: expected at least one worker's problem, got K = 0")
     for k, one in enumerate(problems):

@@ -81,7 +81,7 @@ class Penalty(Smooth, _Fields):
 
     @property
     def models(self):
-        """x*_alpha, a row a node."""
+        """x*_alpha, one row per node."""
         return self.minimiser.reshape(self.problem.nodes, self.problem.dim)
 
     def stochastic_gradient(self, X, Z, G):

@@ -1,4 +1,4 @@
-"""One pass over the vector for every scheme with one code a coordinate: encode and pack, or unpack and decode, block by block.
+"""One pass over the vector for every scheme with one code per coordinate: encode and pack, or unpack and decode, block by block.
 
 Codes never leave the cache, and a long vector is shared by all cores: every block of 4096 coordinates has its own draws and its
 own place in the message. A class has ``encode_block`` and ``decode_block``; `unit` is what its codes are relative to, such as the

@@ -1,4 +1,4 @@
-"""CUQ, the coordinate-wise uniform quantizer of Mayekar and Tyagi: k levels a coordinate, rounded at random to keep the mean."""
+"""CUQ, the coordinate-wise uniform quantizer of Mayekar and Tyagi: k levels per coordinate, rounded at random to keep the mean."""
 
 import math
 from collections import namedtuple
@@ -43,7 +43,7 @@ class CoordinateUniform(_Fields):
     bound : float
         M > 0.
     levels : int
-        k from 2 to 2**30 - 1 levels a coordinate, -M and M among them; one more letter says that a coordinate has left the cube.
+        k from 2 to 2**30 - 1 levels per coordinate, -M and M among them; one more letter says that a coordinate has left the cube.
     dim : int
         d >= 1 coordinates.
 

@@ -123,7 +123,7 @@ class Grid(_Fields):
         return second_moment_bound(levels, bound, norm, order)
 
     def variance_bound(self):
-        """f (1 - f) spacing**2 a coordinate, largest in the middle of two points: attained."""
+        """f (1 - f) spacing**2 per coordinate, largest in the middle of two points: attained."""
         farthest = min(0.5 * self.spacing, self.bound)
         return self.dim * farthest * (self.spacing - farthest)
 

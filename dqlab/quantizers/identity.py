@@ -1,4 +1,4 @@
-"""No quantization: 64 bits a coordinate, nothing lost. The limit of high rate, and a check on every algorithm."""
+"""No quantization: 64 bits per coordinate, nothing lost. The limit of high rate, and a check on every algorithm."""
 
 from collections import namedtuple
 

@@ -30,7 +30,7 @@ def Lattice(name, rate, dim=None, shape="voronoi"):
     dim : int, optional
         n, unless it is the dimension of the lattice: a multiple of that, cut into blocks ("voronoi" only).
     shape : {"voronoi", "ball"}
-        "voronoi": as many points a block as a cell of the lattice, floor(2**rate) times as wide, holds; any dimension, fast.
+        "voronoi": as many points per block as a cell of the lattice, floor(2**rate) times as wide, holds; any dimension, fast.
         "ball": the points that a ball needs; the best that the lattice can do, in its own dimension.
 
     Examples

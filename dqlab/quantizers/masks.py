@@ -83,7 +83,7 @@ def _whole(quantizer, v, selected, rng, out):
 
 @generic(compiled=False)
 def selected_bits(quantizer, k):
-    """Length in bits of a masked message with `k` selected coordinates: 32 a tensor + d + 2 k; of ``Float32`` d + 32 k.
+    """Length in bits of a masked message with `k` selected coordinates: 32 per tensor + d + 2 k; of ``Float32`` d + 32 k.
 
     Examples
     --------
@@ -98,12 +98,12 @@ def selected_bits(quantizer, k):
 
 
 def bits_of_some(quantizer, k):
-    """The `selected_bits` of classes with masked messages: a bit a coordinate, and what the others do not send."""
+    """The `selected_bits` of classes with masked messages: one bit per coordinate, and what the others do not send."""
     return nbits(quantizer) + quantizer.dim - (quantizer.dim - k) * _width(quantizer)
 
 
 def encode_selected(quantizer, v, selected, rng=None):
-    """Codes of a masked vector: one a coordinate, 3 where it is not selected, and the scales.
+    """Codes of a masked vector: one per coordinate, 3 where it is not selected, and the scales.
 
     Takes what ``quantize_selected`` takes. In place of 3 the codes of ``Float32`` and ``Identity`` have the bits of NaN.
 

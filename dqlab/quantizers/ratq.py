@@ -37,7 +37,7 @@ class RATQ(_Fields):
     dim : int
         d >= 1 coordinates.
     levels : int, optional
-        k from 2 to 2**30 - 1 levels a coordinate; left out, log2(k + 1) = ceil(log2(2 + sqrt(9 + 3 ln s))), which makes k = 7.
+        k from 2 to 2**30 - 1 levels per coordinate; left out, log2(k + 1) = ceil(log2(2 + sqrt(9 + 3 ln s))), which makes k = 7.
     block : int, optional
         s coordinates share a range, at most all N; left out, s = max(1, log2 h).
 

@@ -1,4 +1,4 @@
-"""Messages of many nodes at once: every row of a matrix quantized, with one key a row and without an array a message."""
+"""Messages of many nodes at once: every row of a matrix quantized, with one key per row and without an array per message."""
 
 import numpy as np
 
@@ -20,11 +20,11 @@ def quantize_rows(quantizer, U, scale, rng, common, out):
     ----------
     quantizer : a registered quantizer
     U : array, shape (rows, dim)
-        One input a row; one that lies outside the domain is clipped and counted.
+        One input per row; one that lies outside the domain is clipped and counted.
     scale : float
         The dynamic range of every row.
     rng, common : numpy.random.Generator
-        The encoders' private randomness, in the order of the rows, and where keys of shared randomness come from, one a row.
+        The encoders' private randomness, in the order of the rows, and where keys of shared randomness come from, one per row.
     out : array, shape (rows, dim)
 
     Returns

@@ -1,4 +1,4 @@
-"""Ternary messages shorter than 2 bits a letter: symbols in mixed radix, and the places of symbols by their rank.
+"""Ternary messages shorter than 2 bits per symbol: symbols in mixed radix, and the places of symbols by their rank.
 
     pack_tight     d letters in radix 3, close to 1.585 d bits; of a masked vector its mask by rank and k letters in radix 3
     pack_sparse    the places of the letters + and - by rank, and a bit for the sign of each: short where letters are mostly 0

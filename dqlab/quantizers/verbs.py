@@ -183,7 +183,7 @@ def _one_section(quantizer):
 
 @generic(compiled=False)
 def length(quantizer):
-    """How many codes a vector becomes: one a coordinate, unless the class says another number.
+    """How many codes a vector becomes: one per coordinate, unless the class says another number.
 
     Examples
     --------

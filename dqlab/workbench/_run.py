@@ -17,6 +17,7 @@ from ..explore import frame
 from ..figures import table
 from ..lab import TrialStream
 from ..lab.user_code import UserCodeFinder
+from ._labels import get_label
 from ._settings import Settings, check_settings, describe_problem, load_problem
 from .fields import METHODS, entry
 from .looks import LOOKS
@@ -145,7 +146,7 @@ def describe_budget(compared: Comparison, settings: Settings) -> str:
 
 def render_result(compared: Comparison, settings: Settings) -> str:
     """Return the figure and the table as HTML, under a line that names the settings."""
-    problem = settings.upload.name if settings.upload else settings.problem
+    problem = settings.upload.name if settings.upload else get_label(settings.problem)
     trials = f"{settings.trials} trial{'s' * (settings.trials > 1)}"
     heading = html.escape(f"{problem}; {describe_budget(compared, settings)}; {trials}")
     chart = compared._build_chart()._replace(looks=LOOKS)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-LINK = {"kind": "Link", "up": 1e5, "latency": 0.005, "compute": 0.001}  # a hundred kilobits a second
+LINK = {"kind": "Link", "up": 1e5, "latency": 0.005, "compute": 0.001}  # 100 kbit/s
 
 PROBLEMS: dict[str, dict[str, Any]] = {
     "easy: κ = 10, 30 numbers": {"kind": "random_spectrum", "kappa": 10.0, "n": 30},

@@ -15,6 +15,7 @@ from ..explore._saved import SavedView
 from ..explore._widgets import read_upload
 from ..figures.confidence_bands import bands
 from ._export import find_free_folder, is_occupied, write_export
+from ._labels import get_label, list_options
 from ._run import Progress, Run
 from ._settings import FILE, FILE_LABELS, NOBODY, Settings, Upload, describe_problem
 from .fields import FIELDS, METHODS, PROBLEMS
@@ -24,7 +25,7 @@ from .looks import LOOKS
 HARD = "hard: κ = 300, 30 numbers"
 FIRST_PROBLEM, FIRST_FIELD = next(iter(PROBLEMS)), "fewer and fewer bits"
 CHANGED = Progress("The settings have changed. Press Run.")
-LABELS = {"problem": "Problem", "field": "Who takes part", "unit": "Measured in"}
+LABELS = {"problem": "Problem", "field": "Methods", "unit": "Measured in"}
 
 
 def bench(
@@ -46,19 +47,21 @@ def bench(
     --------
     >>> from dqlab import workbench
     >>> live = workbench.bench()
-    >>> live.choose("easy: κ = 10, 30 numbers", ["GD, 64 bits", "DQ-GD, 4 bits"], budget=6000, trials=2)
+    >>> live.choose("easy: κ = 10, dimension 30", ["GD, 64 bits", "DQ-GD, 4 bits"], budget=6000, trials=2)
     >>> live.run(wait=True)
     >>> live.compared.table().index[0]
     'DQ-GD, 4 bits'
     """
     if os.environ.get("DQLAB_BOOK") == "1":
+        shown = [name for name in PROBLEMS if name != HARD]  # a page has no room for more pictures
+        keys = dict(list_options([*shown, *FIELDS]))
         return explore(
-            lambda problem, field, unit: bands(chosen(problem, field, unit), unit, looks=LOOKS),
-            lambda problem, field, unit: words(chosen(problem, field, unit), unit),
+            lambda problem, field, unit: bands(chosen(keys[problem], keys[field], unit), unit, looks=LOOKS),
+            lambda problem, field, unit: words(chosen(keys[problem], keys[field], unit), unit),
             labels=LABELS,
             caption="At any cost, the lowest curve has the smallest error. Change the unit, and compare the rankings.",
-            problem=[name for name in PROBLEMS if name != HARD],  # a page has no room for more pictures
-            field=list(FIELDS),
+            problem=[get_label(name) for name in shown],
+            field=[get_label(name) for name in FIELDS],
             unit=list(UNITS),
         )
     return Workbench({**METHODS, **(methods or {})}, {**PROBLEMS, **(problems or {})})
@@ -126,7 +129,9 @@ class Workbench:
     def choose(
         self, problem: str, methods: Any, unit: str = "bits", budget: float | None = None, trials: int = 5
     ) -> None:
-        """Set the controls, as one would by hand."""
+        """Set the controls, as one would by hand. `problem` is a problem's key, or its label in the menu."""
+        if problem not in self.problems:
+            problem = dict(list_options(self.problems)).get(problem, problem)
         self.problem.value, self.unit.value, self.trials.value = problem, unit, trials
         for place, control in enumerate(self.field):
             control.value = methods[place] if place < len(methods) else NOBODY
@@ -173,7 +178,7 @@ class Workbench:
         import ipywidgets as w
 
         wide = {"style": {"description_width": "7.5em"}, "layout": w.Layout(width="min(100% - 4px, 32em)")}
-        self.problem = w.Dropdown(options=[*self.problems, FILE], description="Problem", **wide)
+        self.problem = w.Dropdown(options=list_options([*self.problems, FILE]), description="Problem", **wide)
         self.upload = w.FileUpload(multiple=False, description="Choose the file", layout={"width": "14em"})
         self.target = w.Text(placeholder="name or number", description=FILE_LABELS["target"], **wide)
         bases = [("guess it", ""), ("0", 0), ("1", 1)]  # ipywidgets takes None for "nothing selected"
@@ -181,8 +186,9 @@ class Workbench:
         self.n_features = w.Text(placeholder="as in the file", description=FILE_LABELS["n_features"], **wide)
         own = [self.upload, self.target, w.Label("For a LIBSVM file:"), self.index_base, self.n_features]
         self._file_controls = w.VBox(own)
+        methods = list_options([NOBODY, *self.methods])
         self.field = [
-            w.Dropdown(options=[NOBODY, *self.methods], value=name, description=f"Method {number}", **wide)
+            w.Dropdown(options=methods, value=name, description=f"Method {number}", **wide)
             for number, name in enumerate(FIELDS[FIRST_FIELD], 1)
         ]
         self.unit = w.ToggleButtons(options=UNITS, description="Budget in", style={"button_width": "auto"})
@@ -247,7 +253,7 @@ class Workbench:
             if progress is not self._shown:  # otherwise a message about an export stays
                 self._shown = progress
                 self._stage.value = progress.html + self._saved.hiding_style
-                said = html.escape(f"Problem: {self.problem.value}. {progress.status}")
+                said = html.escape(f"Problem: {get_label(self.problem.value)}. {progress.status}")
                 self._saved.update(f"<p>{said}</p>{progress.html}")
                 self._say(progress.status)
 

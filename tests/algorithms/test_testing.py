@@ -36,7 +36,8 @@ def signs(**changed):
 
 def test_a_right_quantizer_keeps_all_contracts():
     report = testing.check(signs())
-    assert report and "7 of 7 contracts hold" in repr(report) and "4 bits a message, 1 a coordinate." in report.measured
+    assert report and "7 of 7 contracts hold" in repr(report)
+    assert "4 bits per message, 1 per coordinate." in report.measured
 
 
 def changes_its_input(self, u, scale, rng, shared):

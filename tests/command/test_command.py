@@ -232,7 +232,7 @@ def test_what_a_message_costs():
         quantizer = known.get(name, dq.quantizers.Lattice("E8", 2, dim=1000))
         assert int(size.replace(",", "")) == dq.quantizers.nbits(quantizer)
     every = said("bits", "--dim", "1_000")
-    assert "TernGrad" in every and "64,000 bits (8 kB), 64 a number, 1 times fewer" in every
+    assert "TernGrad" in every and "64,000 bits (8 kB), 64 per coordinate, 1 times fewer" in every
     assert said("bits", "topk", "kept=1e2", "--dim", "1e6") == said("bits", "topk", "kept=100", "--dim", "1000000")
     assert said("bits", "randk", "k=5", "--dim", "50") == said("bits", "randk", "kept=5", "--dim", "50")
     assert said("bits", "qsgd", "levels=4", "--dim", "50").startswith("LowPrecision")

@@ -23,6 +23,12 @@ def follow_moves(example):
     return example.replace("('streams.py', None)", "('__init__.py', None)")
 
 
+def follow_wording(example):
+    """An example with today's "per" in two sentences of the report of `dqlab.testing.check`."""
+    example = example.replace("finite, one number a coordinate", "finite, one number per coordinate")
+    return example.replace("37 bits a message, 7.4 a coordinate", "37 bits per message, 7.4 per coordinate")
+
+
 def missing(before, now):
     """What a program written against `before` would miss, as words; both are texts of parameters."""
     before, now = ([(p.lstrip("*").rstrip("!"), p) for p in text.split()] for text in (before, now))
@@ -58,7 +64,8 @@ def test_released_examples_print_what_they_printed(release):
     for name, kept in json.loads(release.read_text(encoding="utf8")).items():
         if kept and kept[1] and kept[1] != (NOW.get(name) or ["", ""])[1]:
             module = importlib.import_module(name.rpartition(".")[0])
-            runner.run(parser.get_doctest(follow_moves(kept[1]), dict(vars(module)), name, None, None))
+            example = follow_wording(follow_moves(kept[1]))
+            runner.run(parser.get_doctest(example, dict(vars(module)), name, None, None))
     assert runner.summarize(verbose=False).failed == 0
 
 

@@ -265,3 +265,10 @@ def test_the_page_has_every_rule_and_the_numbers_in_force():
     assert "{" + r",\,".join(map(str, challenge.BUDGETS)) + "}" in page.replace(r"\{", "{").replace(r"\}", "}")
     assert (rules.FEEDBACK_ROOM, rules.WHOLE_SCORE, rules.CLOSEST) == (4, 600, 1e-6)
     assert (rules.FIRST_CALL, rules.LATER_CALL) == (180, 20)
+
+
+def test_a_score_prints_bits_per_coordinate_and_its_table_keeps_the_released_column():
+    problem = scoring.Problem("tiny", 4, 0.5, 0.1, 2.0, 10.0, [])
+    score = scoring.Score("Mine", True, "", "", True, 0.5, [problem])
+    assert "bits per coordinate" in repr(score)
+    assert score.table()["bits a coordinate"].tolist() == [2.0]

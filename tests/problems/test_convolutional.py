@@ -193,7 +193,7 @@ def test_bad_networks_are_refused(changes, message):
 
 def test_bad_data_are_refused():
     X, y = np.zeros((6, 16)), np.arange(6) % 2
-    with pytest.raises(ValueError, match=r"X, y: expected shapes \(rows, 9\), an image \(3, 3, 1\) a row"):
+    with pytest.raises(ValueError, match=r"X, y: expected shapes \(rows, 9\), an image \(3, 3, 1\) per row"):
         problems.ConvNet.from_data(X, y, 2, [(3,)], shape=(3, 3, 1))
     with pytest.raises(ValueError, match="nodes: expected at most 6, the number of rows, got 7"):
         problems.ConvNet.from_data(X, y, 7, [(3,)], shape=(4, 4, 1))

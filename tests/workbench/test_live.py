@@ -14,6 +14,7 @@ from dqlab.comparison import experiment_files
 from dqlab.workbench import _run, live
 
 EASY, GD = "easy: κ = 10, 30 numbers", "GD, 64 bits"
+EASY_LABEL = "easy: κ = 10, dimension 30"
 CSV = b"a,b,price\n1,2,3\n2,1,5\n4,4,1\n0,3,2\n"
 RESULTS = Path("workbench-results")
 
@@ -120,17 +121,24 @@ def test_the_curves_grow_and_agree_with_compare():
     page.bench._stage.observe(lambda _: budgets.append(page.bench.compared.budget), "value")
     page.run()
     assert budgets == [2, 4, 8, 16] and "Done." in page.text and "<svg" in page.text
-    assert f"{EASY}; 16 steps; 1 trial" in page.text and set(page.bench.compared.entries) == {GD, "DQ-GD, 4 bits"}
+    assert f"{EASY_LABEL}; 16 steps; 1 trial" in page.text
+    assert set(page.bench.compared.entries) == {GD, "DQ-GD, 4 bits"}
     again = dq.compare(["gd"], workbench.PROBLEMS[EASY], 16, unit="steps", trials=1, progress=False)
     assert again.table().left.iloc[0] == pytest.approx(page.bench.compared.table().left[GD])
     page.click("Export")
     assert {"experiment.toml", "compare.py", "table.csv", "figure.svg"} <= {path.name for path in RESULTS.iterdir()}
 
 
+@pytest.mark.parametrize("name", [EASY, EASY_LABEL])
+def test_a_problem_is_chosen_by_its_released_key_or_its_label(name):
+    menu = Browser().choose(live.HARD).choose(name).bench.problem
+    assert (menu.value, menu.label) == (EASY, EASY_LABEL)
+
+
 def test_the_stored_results_go_when_a_control_changes():
     page = Browser()
     assert "<svg" in page.text and "Stored results" in page.text
-    page.enter("Problem", live.HARD)
+    page.enter("Problem", "hard: κ = 300, dimension 30")
     page.assert_no_result()
 
 
@@ -139,12 +147,12 @@ def test_a_result_is_shown_only_under_its_own_settings():
     changes = [
         ("Budget", 17, 16),
         ("Trials", 2, 1),
-        ("Method 2", "EF21, signs", live.NOBODY),
+        ("Method 2", "EF21, signs", "none"),
         ("Target column", "a", "price"),
         ("First index", "0", "guess it"),
         ("Features", "3", ""),
         ("Budget in", "bits", "steps"),
-        ("Problem", EASY, live.FILE),
+        ("Problem", EASY_LABEL, live.FILE),
     ]
     for label, new, old in changes:
         page.enter(label, new)
@@ -209,7 +217,7 @@ def test_errors_name_the_control():
     assert ">Target column: " in page.run().text and "<i>" not in page.text
     page.enter("Budget", -5)
     assert "Budget: expected a positive number of steps, got -5." in page.run().text
-    page.choose().enter("Method 1", live.NOBODY)
+    page.choose().enter("Method 1", "none")
     assert "Choose at least one method." in page.run().text
     page.assert_no_result()
 

@@ -13,6 +13,7 @@ def test_the_page_answers_from_kept_runs(monkeypatch):
     page = workbench.bench()
     assert len(page.frames) == 2 * len(workbench.FIELDS) * 3
     assert "the smallest first: DQ-GD" in page.alt and len(page.html) < 1_200_000
+    assert "dimension 30" in page.html and "30 numbers" not in page.html
     assert set(workbench.runs()) == {(name, unit) for name in workbench.PROBLEMS for unit in kept.UNITS}
 
 

@@ -73,7 +73,7 @@ def checked_start(problem, x0):
         return np.tile(checked_point(x0, "x0", problem), (count_workers(problem), 1))
     X0, shape = _checks.matrix(x0, "x0"), (count_workers(problem), problem.dim)
     if X0.shape != shape:
-        raise ValueError(f"x0: expected shape {shape}, a row a node, or ({problem.dim},) for all, got {X0.shape}")
+        raise ValueError(f"x0: expected shape {shape}, one row per node, or ({problem.dim},) for all, got {X0.shape}")
     return in_precision(X0, x0, problem)
 
 

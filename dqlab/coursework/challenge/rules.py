@@ -4,7 +4,7 @@ from ... import _checks
 
 VERSION = 1  # of the rules: results under different rules are never mixed
 BUDGETS = (8, 32, 128, 512)
-"""Bits a coordinate that a run may spend in total; its accuracy is read off at each."""
+"""Bits per coordinate that a run may spend in total; its accuracy is read off at each."""
 MOST_STEPS = 2000
 """A run is over after so many messages, however short they are."""
 LONGEST_MESSAGE = 1 << 20

@@ -92,7 +92,9 @@ class Score(NamedTuple):
         if not self.accepted:
             return f"{self.name} is rejected. {self.rule}: {self.reason}"
         claim = "unbiased" if self.unbiased else "not unbiased, run with error feedback"
-        return f"{self.name}: {round(self.points, 3) + 0.0:.3f} digits ({claim})\n\n{self.table()}"
+        # Programs index table() by the released name of the column.
+        table = self.table().rename(columns={"bits a coordinate": "bits per coordinate"})
+        return f"{self.name}: {round(self.points, 3) + 0.0:.3f} digits ({claim})\n\n{table}"
 
 
 def score(contestant, seed=PUBLIC_SEED, progress=True):

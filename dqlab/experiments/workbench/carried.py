@@ -81,7 +81,7 @@ def held() -> pd.DataFrame:
     Returns
     -------
     pandas.DataFrame
-        A row a scheme, size and number of workers, with ``step`` and ``predicted`` in seconds.
+        One row per scheme, size and number of workers, with ``step`` and ``predicted`` in seconds.
 
     Examples
     --------

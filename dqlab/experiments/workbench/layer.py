@@ -113,7 +113,7 @@ def layer_field(dim: int, seed: int = 0) -> dict[str, tuple[Any, Any]]:
 
 
 def layer_race(name: str) -> list[dict[str, Any]]:
-    """One method on `layer`: a row a target, with the step size that needs the fewest bits there, and medians over runs with other draws."""
+    """One method on `layer`: one row per target, with the step size that needs the fewest bits there, and medians over runs with other draws."""
     _checks.warn(RETIRED)
     held = layer()
 

@@ -57,7 +57,7 @@ def until(finished: Any, targets: tuple[float, ...], K: int) -> np.ndarray:
 
 
 def race(name: str, **setting: Any) -> list[dict[str, Any]]:
-    """One method on one kind of problem: a row a target.
+    """One method on one kind of problem: one row per target.
 
     The step size is the one that needs the fewest bits on a problem of its own; its costs are medians on three others.
 
@@ -93,7 +93,7 @@ def races() -> pd.DataFrame:
     Returns
     -------
     pandas.DataFrame
-        A row a setting, method and target: ``steps``, and ``bits`` that each worker sent, until the distance to the minimiser was that share of
+        One row per setting, method and target: ``steps``, and ``bits`` that each worker sent, until the distance to the minimiser was that share of
         the first one; infinite where most runs did not come so near.
 
     Examples

@@ -165,7 +165,7 @@ def codec(model: Any, options: dict[str, Any]) -> tuple[float, float]:
 
 
 def measure(widths: Sequence[int] = (300, 1000), workers: Sequence[int] = (2, 4), rounds: int = 10) -> pd.DataFrame:
-    """A row a scheme, size and number of workers: medians of the seconds of a step and of its parts."""
+    """One row per scheme, size and number of workers: medians of the seconds of a step and of its parts."""
     import pandas as pd
 
     rows = []

@@ -20,7 +20,7 @@ def convert_to_jax(network):
 
 
 class Network(Problem):
-    """A noun with inputs, their labels, a row a node, and an empty minimiser: none is known."""
+    """A noun with inputs, their labels, one row per node, and an empty minimiser: none is known."""
 
     __slots__ = ()
     labels: np.ndarray
@@ -51,7 +51,7 @@ def dealt(X, y, nodes, rng, shape=None, deal=None):
     """Rows of X, as inputs of this shape, and their classes y dealt to nodes: (n, m, ...) and (n, m). What is left over is not used."""
     X, y = np.asarray(_checks.unmasked(X, "X")), _checks.vector(y, "y")
     if X.ndim != 2 or y.shape != X.shape[:1] or shape and X.shape[1] != math.prod(shape):
-        row = f"{math.prod(shape)}), an image {tuple(shape)} a row," if shape else "inputs)"
+        row = f"{math.prod(shape)}), an image {tuple(shape)} per row," if shape else "inputs)"
         raise ValueError(f"X, y: expected shapes (rows, {row} and (rows,), got {X.shape} and {y.shape}")
     samples = y.size // _checks.integer(nodes, "nodes", 1)
     if samples == 0:

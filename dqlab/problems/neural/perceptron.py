@@ -30,8 +30,8 @@ class _Fields(NamedTuple):
 class Perceptron(network.Network, _Fields):
     """f(x) = the mean cross entropy of a network with parameters x over all samples + decay |weights|^2 / (2 n m).
 
-    Hidden units are sigmoids, and the outputs go through a softmax. x is one vector: for every layer its weights, a row an input
-    and a column a unit, then its biases. f is the mean of the nodes' f_i, equation (4) of Reisizadeh et al.
+    Hidden units are sigmoids, and the outputs go through a softmax. x is one vector: for every layer its weights, one row per input
+    and one column per unit, then its biases. f is the mean of the nodes' f_i, equation (4) of Reisizadeh et al.
 
     Arithmetic is done in the precision of x: with float32 a gradient takes half the time that float64 takes, and an algorithm
     that starts from a float32 vector stays there. Linear algebra should run on one thread, as it does in `dqlab.lab.sweep`
