@@ -24,6 +24,7 @@ import pyodide_files  # noqa: E402
 import rescue  # noqa: E402
 from whole_book import require_whole_book  # noqa: E402
 
+from dqlab._book.markup import MarkupError, check_markup  # noqa: E402
 from dqlab._book.outputs import EXECUTED, STORED  # noqa: E402
 from dqlab.grading.handing_out.repository import find_repository  # noqa: E402
 
@@ -143,6 +144,7 @@ def write_draft() -> None:
 
 def build_some(paths: list[Path], execute_all: bool) -> None:
     """Write the pages of these chapters, and no others."""
+    check_markup(*paths)
     out = OUT / "alone"
     failed = execute(paths if execute_all else list_changed(paths))
     first, *others = (path.relative_to(ROOT).with_suffix("").as_posix() for path in paths)
@@ -159,6 +161,7 @@ def build_some(paths: list[Path], execute_all: bool) -> None:
 
 def build_all(fresh: bool, execute_all: bool) -> None:
     """Execute what has to be executed, and write every page that is not as it should be."""
+    check_markup(*chapters(), *ROOT.glob("book/*.md"), *ROOT.glob("book/[!._]*/*.md"))
     STAMP.unlink(missing_ok=True)
     failed = execute(chapters() if execute_all else list_changed(chapters()))
     now = digest()
@@ -203,5 +206,7 @@ def main() -> None:
 if __name__ == "__main__":
     try:
         main()
+    except MarkupError as error:
+        sys.exit(str(error))
     except KeyboardInterrupt:
         sys.exit("\nStopped. The chapters that were done are kept.")

@@ -23,6 +23,7 @@ from whole_book import list_pages, require_whole_book  # noqa: E402
 
 from dqlab._book.contents import CONTENTS, format_contents  # noqa: E402
 from dqlab._book.copies import Copy  # noqa: E402
+from dqlab._book.markup import MarkupError  # noqa: E402
 from dqlab._book.sources import Sources  # noqa: E402
 
 MANIFEST = ".manifest.json"
@@ -125,6 +126,8 @@ def main() -> None:
             fill_folder(arguments.into)
         else:
             fill_workspace()
+    except MarkupError as error:
+        sys.exit(str(error))
     except OSError as error:
         sys.exit(f"{error.filename}: {error.strerror}")
 

@@ -9,6 +9,8 @@ from docutils import nodes
 from docutils.statemachine import StringList
 from sphinx.util.docutils import SphinxDirective
 
+from dqlab._book import times
+
 ROOT = Path(__file__).resolve().parents[2]
 
 
@@ -24,29 +26,18 @@ def parts():
 
 
 def chapter(file, number):
-    """A chapter's number, title, time and the chapters that it builds on, in its own first cell's words."""
-    first = "".join(json.loads((ROOT / f"{file}.ipynb").read_text(encoding="utf8"))["cells"][0]["source"])
-    needs = re.search(r"\*\*You need\*\*(.*?)\*\*(?:It takes|Time)\*\*", first, flags=re.DOTALL)[1]
+    """A chapter's number, title, times and the chapters that its first cell says it builds on."""
+    notebook = json.loads((ROOT / f"{file}.ipynb").read_text(encoding="utf8"))
+    first = "".join(notebook["cells"][0]["source"])
+    needs = re.search(r"\*\*You need\*\*(.*?)(?:\*\*(?:It takes|Time)\*\*|\n:::)", first, flags=re.DOTALL)[1]
     folder = PurePosixPath(file).parent
     return {
         "file": file,
         "number": number,
         "title": re.search(r"^# (.+)$", first, flags=re.MULTILINE)[1].strip(),
-        "minutes": minutes(re.search(r"\*\*(?:It takes|Time)\*\*(.+)$", first, flags=re.MULTILINE)[1]),
+        "minutes": times.estimate_times(notebook),
         "links": [resolved(folder / link) for link in re.findall(r"\]\(([\w./-]+)\.ipynb", needs)],
     }
-
-
-def minutes(words):
-    """Minutes for the main road, the second reading and the exercises; a dash where there is no second reading.
-
-    >>> minutes("about 50 minutes to read, 20 more for the second reading, and 90 for the exercises.")
-    ['50', '20', '90']
-    >>> minutes("about 20 minutes to read, and 60 for the exercises.")
-    ['20', '–', '60']
-    """
-    first, *second, exercises = re.findall(r"\d+", words)
-    return [first, *(second or ["–"]), exercises]
 
 
 def resolved(path):
@@ -81,55 +72,31 @@ class ChapterTable(SphinxDirective):
             lines += [f"**{caption}**", "", head, "|---|---|---|--:|--:|--:|"]
             for one in chapters:
                 link = f"[{one['title']}](/{one['file']}.ipynb)"
-                cells = [str(one["number"]), link, ", ".join(needs.get(one["file"], ["–"])), *one["minutes"]]
+                self.env.note_dependency(f"{one['file']}.ipynb")
+                minutes = [str(time or "–") for time in one["minutes"]]
+                cells = [str(one["number"]), link, ", ".join(needs.get(one["file"], ["–"])), *minutes]
                 lines.append(f"| {' | '.join(cells)} |")
             lines.append("")
             self.env.note_dependency("_toc.yml")
+        self.env.note_dependency(times.__file__)
         box = nodes.container(classes=["dq-course"])
         self.state.nested_parse(StringList(lines, source="chapter-table"), self.content_offset, box)
         return [box]
 
 
 class ChapterMap(SphinxDirective):
-    """A picture: a part is a row, and an arrow leads to what builds on a chapter; what follows from other arrows is left out."""
+    """A picture in which an arrow leads from a chapter to each that builds on it."""
 
     def run(self):
-        import networkx
-        from matplotlib.figure import Figure
-        from matplotlib.patches import FancyArrowPatch
+        from chapter_graph import draw_map
 
         from dqlab import figures
 
-        with figures.style():
-            figure = Figure(figsize=(7, 4.2))
-            axes = figure.subplots()
-            place, colours = {}, list(figures.PALETTE.values())
-            for row, (caption, chapters) in enumerate(parts()):
-                axes.text(-0.5, -row, f"Part {caption.split('.')[0]}", ha="right", va="center", fontsize=10)
-                for column, one in enumerate(chapters):
-                    place[one["file"]] = (column, -row)
-                    axes.text(column, -row, str(one["number"]), ha="center", va="center", fontsize=10)
-            pairs = dependencies()
-            for before, after in networkx.transitive_reduction(
-                networkx.DiGraph((earlier["file"], one["file"]) for one, earlier in pairs)
-            ).edges:
-                start, end = place[before], place[after]
-                bend = -0.35 if start[1] == end[1] and end[0] - start[0] > 1 else 0.0
-                axes.add_patch(
-                    FancyArrowPatch(
-                        start,
-                        end,
-                        arrowstyle="-|>",
-                        connectionstyle=f"arc3,rad={bend}",
-                        shrinkA=9,
-                        shrinkB=9,
-                        mutation_scale=8,
-                        linewidth=0.9,
-                        color=colours[-end[1]],
-                    )  # fmt: skip
-                )
-            axes.set(xlim=(-1.3, 9.4), ylim=(min(y for _, y in place.values()) - 0.5, 0.9))
-            axes.axis("off")
+        pairs = dependencies()
+        numbers = {
+            f"Part {caption.split('.')[0]}": [one["number"] for one in chapters] for caption, chapters in parts()
+        }
+        figure = draw_map(numbers, [(earlier["number"], one["number"]) for one, earlier in pairs])
         words = "; ".join(
             f"{one['number']} builds on {', '.join(str(b['number']) for a, b in pairs if a is one)}"
             for one in {a["file"]: a for a, _ in pairs}.values()

@@ -33,6 +33,8 @@ import slides
 import symbols
 from sphinx.util import logging
 
+from dqlab._book import times
+
 LOGGER = logging.getLogger(__name__)
 NOT_YET = ":::{attention}\nThis chapter has no results: its code has failed, or has not run.\n:::"
 
@@ -52,7 +54,7 @@ def execute_missing(app, env, docnames):
 
 
 def put_outputs(app, docname, source):
-    """Read a chapter as it was executed."""
+    """Read a chapter as it was executed, with its reading times."""
     path = Path(app.env.doc2path(docname))
     if not frozen.is_chapter(path):
         return
@@ -64,6 +66,8 @@ def put_outputs(app, docname, source):
         notebook = frozen.read(path)
         notebook.cells.insert(1, nbformat.v4.new_markdown_cell(NOT_YET))
     app.env.metadata[docname]["outputs"] = str(file)
+    times.add_times(notebook)
+    app.env.note_dependency(times.__file__)
     source[0] = nbformat.writes(notebook)
 
 

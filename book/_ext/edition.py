@@ -20,6 +20,7 @@ from dqlab._book.notebook import MARK, convert_chapter
 from dqlab._book.outputs import map_outputs, read_values
 from dqlab._book.sections import mark_sections
 from dqlab._book.still import add_outputs
+from dqlab._book.times import add_times
 
 LOGGER = logging.getLogger(__name__)
 PARTS = [Path(__file__).with_name(f"edition{part}.py") for part in ("", "_text")]
@@ -62,6 +63,7 @@ def is_fresh(target: Path, page: Path) -> bool:
 def make(notebook: NotebookNode, page: Page, outputs: Path) -> NotebookNode:
     """The edition of a chapter, given its page and the file with its outputs."""
     by_cell = map_outputs(notebook, outputs)
+    add_times(notebook)
     edition = convert_chapter(notebook, page, NOTE.format(page=page.link("")), by_cell)
     add_outputs(edition, by_cell)
     return nbformat.from_dict(mark_sections(edition))

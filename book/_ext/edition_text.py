@@ -53,6 +53,8 @@ class Page(Converter):
         return f"[{words}]({self.link(page) if is_page else address})"
 
     def format_reference(self, kind: str, words: str, label: str) -> str | None:
+        if kind in ("term", "download"):  # their links on the page do not end in the label
+            return words or label
         reference = self.references.get(f"equation-{label}" if kind == "eq" else label)
         if reference is None:
             return None

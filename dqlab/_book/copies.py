@@ -10,11 +10,13 @@ from collections.abc import Collection, Mapping
 from .anchors import add_anchors
 from .bibliography import format_authors, format_bibliography
 from .markdown import Converter
+from .markup import GENERATED, check_markup, mask_code
 from .notebook import LABEL_ID, Json, convert_chapter
 from .outputs import map_outputs
 from .sections import mark_sections
 from .sources import Sources
 from .still import add_outputs
+from .times import add_times
 
 BIBLIOGRAPHY, GLOSSARY = "appendix/bibliography.md", "appendix/glossary.md"
 MACROS = {  # those of _config.yml, which an installed package does not have
@@ -27,7 +29,6 @@ NOTE = (
     "*Run the cells in order to use the controls, and to compute the figures and tables anew. "
     "The numbers in the text come from a stored run, and do not change when you run a cell.*"
 )
-GENERATED = re.compile(r"^```\{([\w-]+)\}[^\n]*\n(.*?)^```[ \t]*$", re.DOTALL | re.MULTILINE)
 OMITTED = "*This part is generated when the book is built. Read it on the course's website, or run `make serve`.*"
 
 
@@ -40,10 +41,13 @@ class Copy(Converter):
 
     def convert(self, generated: Mapping[str, str] | None = None) -> bytes:
         """Return the file's content. `generated` has the Markdown for directives that need other packages."""
-        content = (self.sources.folder / self.name).read_bytes()
+        path = self.sources.folder / self.name
+        content = path.read_bytes()
         if self.name in self.sources.chapters:
+            check_markup(path)
             return self.encode_chapter(json.loads(content))
         if self.name.endswith(".md"):
+            check_markup(path)
             return self.convert_page(content.decode().replace("\r\n", "\n"), generated or {}).encode()
         if self.name.endswith(".ipynb") and re.search(rb"\}`|\[\]\(", content):
             return self.convert_assignment(content)
@@ -53,6 +57,7 @@ class Copy(Converter):
         """Convert a chapter, with its outputs, its number and an anchor for every label that is linked to."""
         file = self.sources.find_outputs(self.name)
         outputs = map_outputs(source, file) if file else {}
+        add_times(source)
         notebook = convert_chapter(source, self, NOTE, outputs)
         add_outputs(notebook, outputs)
         number = self.sources.chapters.index(self.name) + 1
@@ -78,7 +83,7 @@ class Copy(Converter):
                 return format_bibliography(self.sources.entries)
             return generated.get(found[1], OMITTED)
 
-        blocks = self.convert_lines(GENERATED.sub(expand, source).split("\n"))
+        blocks = self.convert_lines(GENERATED.sub(expand, mask_code(source)).split("\n"))
         return "\n\n".join(block.text for block in blocks) + "\n"
 
     def link_to(self, words: str, file: str, label: str = "") -> str:

@@ -8,19 +8,18 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Any, NamedTuple
 
+from .markup import DIRECTIVE, ROLE, mask_code, unmask_code
+
 COLLAPSED = "jp-MarkdownHeadingCollapsed"
 HEADING = "##### {}"  # of a hint or a solution
-FENCED = re.compile(r"^(```.*?^```[ \t]*$)", re.DOTALL | re.MULTILINE)
-DIRECTIVE = re.compile(r"(:{3,})\{([\w:-]+)\} *+(.*)")
 OPTION = re.compile(r":([\w-]+): *+(.*)")
 TARGET = re.compile(r"\(([\w-]+)\)=")
 SLIDE_MARK = re.compile(r"^[ >]*\{\.(?:no-)?slide\} *(?:\n|\Z)", re.MULTILINE)  # only the decks read it
 SLIDE_POINTS = re.compile(r"^<!-- slide\n.*?-->\n*", re.MULTILINE | re.DOTALL)
-ROLE = re.compile(r"\{([\w:]+)\}`([^`]+)`")
 LINK = re.compile(r"\[((?:[^\[\]]|\[[^\[\]]*\])*)\]\((?!\w+:|#)([^()\s]+)\)")  # within the book
 ENVIRONMENT = r"\\begin\{(\w+\*?)\}.*?\\end\{\%d\}"
-MATHS = re.compile(  # and code, which may hold dollars
-    r"(`[^`\n]+`)|\$\$(.+?)\$\$(?: *\(([\w-]+)\))?|(?<![\\$])\$([^$]+?)(?<!\\)\$|(" + ENVIRONMENT % 6 + ")", re.DOTALL
+MATHS = re.compile(
+    r"\$\$(.+?)\$\$(?: *\(([\w-]+)\))?|(?<![\\$])\$([^$]+?)(?<!\\)\$|(" + ENVIRONMENT % 5 + ")", re.DOTALL
 )
 
 
@@ -76,7 +75,7 @@ class Converter(ABC):
         """Convert text with directives, which may be nested."""
         blocks: list[Block] = []
         plain: list[str] = []
-        rest, label = iter(SLIDE_POINTS.sub("", "\n".join(lines)).split("\n")), ""
+        rest, label = iter(SLIDE_POINTS.sub("", mask_code("\n".join(lines))).split("\n")), ""
         for line in rest:
             opening, target = DIRECTIVE.fullmatch(line.strip()), TARGET.fullmatch(line)
             if not opening and not target:
@@ -120,17 +119,16 @@ class Converter(ABC):
         return f"{number} ({title})" if title else number
 
     def convert_text(self, source: str, maths: bool = True) -> str:
-        """Convert links, roles and, unless `maths` is false, formulas. Fenced code is left as it is."""
-        parts = FENCED.split(source)
-        for at in range(0, len(parts), 2):
-            text = SLIDE_MARK.sub("", parts[at])
-            text = LINK.sub(lambda link: self.format_link(link[1], link[2]), text)
-            text = ROLE.sub(self.convert_role, text)
-            parts[at] = MATHS.sub(self.convert_maths, text) if maths else text
-        return "".join(parts)
+        """Convert links, roles and, unless `maths` is false, formulas. Code is left as it is."""
+        text = SLIDE_MARK.sub("", mask_code(source))
+        text = LINK.sub(lambda link: self.format_link(link[1], link[2]), text)
+        text = ROLE.sub(self.convert_role, text)
+        if maths:
+            text = MATHS.sub(self.convert_maths, text)
+        return unmask_code(text)
 
     def convert_role(self, found: re.Match[str]) -> str:
-        """Convert a role. An unknown one is left as it is, for a test to find."""
+        """Convert a role. One with an undefined label stays as it is: the build of the whole book reports it."""
         kind, content = found.groups()
         if kind == "glue:text":
             return re.sub(r"([*_$<`\\])", r"\\\1", self.values.get(content, "…"))
@@ -141,9 +139,7 @@ class Converter(ABC):
 
     def convert_maths(self, found: re.Match[str]) -> str:
         """Put a formula on one line: in a block quote, JupyterLab would read the `>` of further lines as TeX."""
-        code, display, label, inline, environment, _ = found.groups()
-        if code:
-            return code
+        display, label, inline, environment, _ = found.groups()
         tex = " ".join(expand_macros(display or inline or environment, self.macros).split())
         if inline:
             return f"${tex}$"

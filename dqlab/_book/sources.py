@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from .bibliography import parse_entries
+from .markup import mask_code, unmask_code
 from .outputs import find_outputs, locate_outputs, read_values
 
 HEADING = re.compile(r"^#+ (.*)", re.MULTILINE)
@@ -93,6 +94,7 @@ def find_labels(text: str, chapter: int) -> Iterator[tuple[str, str]]:
     >>> dict(find_labels(":::{prf:lemma}\n:::\n:::{prf:lemma} Descent\n:label: descent\n:::\n$$x$$ (step)", 3))
     {'descent': 'Lemma 3.2', 'step': '(3.1)'}
     """
+    text = mask_code(text)
     counts: Counter[str] = Counter()
     for statement, exercise, options in STATEMENT.findall(text):
         kind = (statement or exercise).capitalize()
@@ -102,4 +104,4 @@ def find_labels(text: str, chapter: int) -> Iterator[tuple[str, str]]:
     for count, name in enumerate(filter(None, EQUATION.findall(text)), 1):
         yield name, f"({chapter}.{count})"
     for name, heading in TARGET.findall(text):
-        yield name, heading or "this passage"
+        yield name, unmask_code(heading) or "this passage"

@@ -15,6 +15,7 @@ def book(folder: Path) -> None:
 
     from dqlab._book.contents import CONTENTS, format_contents
     from dqlab._book.copies import BIBLIOGRAPHY, GLOSSARY, Copy
+    from dqlab._book.markup import MarkupError
     from dqlab._book.sources import Sources
 
     sources = Sources(find_root())
@@ -23,10 +24,13 @@ def book(folder: Path) -> None:
     if there:
         raise click.UsageError(f"{folder / there[0]} is there, and may be yours; name another folder")
     try:
-        for place in found:
+        copies = {place: Copy(sources, place, found).convert() for place in found}
+        for place, content in copies.items():
             (folder / place).parent.mkdir(parents=True, exist_ok=True)
-            (folder / place).write_bytes(Copy(sources, place, found).convert())
+            (folder / place).write_bytes(content)
         (folder / CONTENTS).write_bytes(format_contents(sources))
+    except MarkupError as error:
+        raise click.ClickException(str(error)) from error
     except OSError as error:
         raise click.UsageError(f"{folder} cannot be written: {error.strerror}") from error
     click.echo(f"{folder}: {len(sources.chapters)} chapters. Open them with: jupyter lab {folder}")

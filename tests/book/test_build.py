@@ -239,6 +239,14 @@ def test_chapters_are_chosen_by_path_from_anywhere(house, build, monkeypatch):
         build.chosen(["intro.md"])
 
 
+def test_unsupported_markup_stops_the_build_before_anything_runs(house, build):
+    path = write_chapter(house, "part/one", "1", text="Press {kbd}`S`.")
+    with pytest.raises(build.MarkupError, match="one.ipynb, cell 1"):
+        build.build_some([path], execute_all=False)
+    with pytest.raises(build.MarkupError, match="one.ipynb, cell 1"):
+        build.build_all(fresh=False, execute_all=False)
+
+
 def test_mathjax_of_the_book_is_complete(tmp_path):
     app = SimpleNamespace(outdir=tmp_path, builder=SimpleNamespace(format="html"))
     dqbook.copy_mathjax(app)

@@ -9,6 +9,8 @@ import sys
 import nbformat
 import pytest
 
+from dqlab._book.markup import check_markup
+from dqlab._book.times import add_times
 from tests.conftest import ROOT
 from tests.support.book import CHAPTERS, PAGES, find_unattributed
 
@@ -65,6 +67,11 @@ def test_format(path):
 
 
 @every_chapter
+def test_the_markup_can_be_converted_for_readers(path):
+    check_markup(path)
+
+
+@every_chapter
 def test_only_checked_cells_keep_outputs(path):
     for cell in cells(path, "code"):
         tags = set(cell.metadata.get("tags", []))
@@ -85,7 +92,9 @@ def test_something_is_checked(path):
 def test_title_objectives_and_time(path):
     text = prose(path)
     assert len(re.findall(r"^# ", re.sub(r"(```.*?```)", "", text, flags=re.S), flags=re.M)) == 1
-    start = cells(path, "markdown")[0].source
+    notebook = nbformat.read(path, as_version=4)
+    add_times(notebook)
+    start = notebook.cells[0].source
     assert "Before you start" in start and "**You will be able to**" in start and "**You need**" in start
     assert re.search(r"\*\*(Time|It takes)\*\*.*(minute|hour)", start, flags=re.S)
 

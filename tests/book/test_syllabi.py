@@ -18,7 +18,10 @@ LECTURES_PER_WEEK = 2
 ASSIGNMENT_HOURS = 7
 CAPSTONE_HOURS = 50
 CAPSTONE_WEEKS = 6
-ROUNDING = 0.75  # half an hour in the tables, and a quarter for the rounded times that a week adds up
+TOLERANCE = (
+    1  # hours: half for the rounding in the tables, and half so that a new paragraph or exercise changes no table
+)
+REMEDY = "correct the hours of this course in book/instructors.md or book/our-course.md"
 UNEVENNESS = 0.3  # a week's largest relative distance from the mean
 
 MAP = runpy.run_path(ROOT / "book" / "_ext" / "chapter_map.py")
@@ -69,13 +72,13 @@ def read_shorter_course(row):
 
 
 def estimate_reading(chapters):
-    return sum(int(MINUTES[chapter][0]) for chapter in chapters) / 60
+    return sum(MINUTES[chapter].main for chapter in chapters) / 60
 
 
 def estimate_hours(course):
     hours = []
     for week, chapters in enumerate(course.weeks):
-        exercises = sum(int(MINUTES[chapter][-1]) for chapter in chapters) / 60
+        exercises = sum(MINUTES[chapter].exercises for chapter in chapters) / 60
         assignments = sum(ASSIGNMENT_HOURS / len(span) for span in course.assignments.values() if week in span)
         hours.append(estimate_reading(chapters) + exercises + assignments)
     return hours
@@ -125,7 +128,7 @@ def test_a_morning_of_the_summer_school_has_three_chapters():
 
 @pytest.mark.parametrize("name", TABLES)
 def test_the_hours_follow_from_the_times_of_the_chapters(name):
-    assert [int(row[3]) for row in TABLES[name]] == approx(estimate_hours(COURSES[name]), abs=ROUNDING)
+    assert [int(row[3]) for row in TABLES[name]] == approx(estimate_hours(COURSES[name]), abs=TOLERANCE), REMEDY
 
 
 @pytest.mark.parametrize("name", SHORTER)
@@ -133,7 +136,7 @@ def test_a_shorter_course_has_its_stated_weeks_and_hours(name):
     hours = estimate_hours(COURSES[name])
     stated = read_numbers(SHORTER[name][4])
     assert len(hours) == {"Six": 6, "Seven": 7, "Eight": 8, "Twelve": 12}[name.split()[0]]
-    assert [min(stated), max(stated)] == approx([min(hours), max(hours)], abs=ROUNDING)
+    assert [min(stated), max(stated)] == approx([min(hours), max(hours)], abs=TOLERANCE), REMEDY
 
 
 def test_the_coursework_states_the_hours_that_are_counted():
@@ -167,7 +170,7 @@ def test_the_capstone_replaces_whole_assignments_and_keeps_the_load_even(name):
     start = len(course.weeks) - CAPSTONE_WEEKS
     hours = [estimate_reading(chapters) + CAPSTONE_HOURS / CAPSTONE_WEEKS for chapters in course.weeks[start:]]
     assert start in [span[0] for span in course.assignments.values()]
-    assert [int(row[4]) for row in TABLES[name][start:]] == approx(hours, abs=ROUNDING)
+    assert [int(row[4]) for row in TABLES[name][start:]] == approx(hours, abs=TOLERANCE), REMEDY
     check_even(estimate_hours(course)[:start] + hours, course.weeks)
 
 

@@ -13,6 +13,7 @@ from tests.support.book import CHAPTERS
 
 HEADER = "| Changed | `make check` runs, in `tests/` | Suite |\n|---|---|---|\n"
 OUTPUTS = Path("book/_outputs")
+ANSWERS = {Path(f"tests/book/answers/{path.stem}.yml"): path.relative_to(ROOT) for path in CHAPTERS}
 NBVAL = ["-p", "tests.support.notebooks", "--nbval-lax", "--nbval-current-env"]
 MARKERS = ["-m", "not (browser or built or exhaustive)"]  # the built book may be missing or older than the change
 
@@ -36,10 +37,10 @@ def read_table():
 
 
 def find_source(file):
-    """Return the chapter of a file of stored outputs, and any other file as it is."""
+    """Return the chapter of a file of stored outputs or answers, and any other file as it is."""
     if file.is_relative_to(OUTPUTS):
         return "book" / file.relative_to(OUTPUTS).with_suffix(".ipynb")
-    return file
+    return ANSWERS.get(file, file)
 
 
 def select_tests(file, table):

@@ -1,0 +1,91 @@
+"""The part of MyST that the converter knows, and the errors for all other markup."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+ADMONITIONS = "admonition attention caution danger error hint important note seealso tip warning".split()
+STATEMENTS = (
+    "algorithm assumption axiom conjecture corollary criterion definition example lemma observation proof property "
+    "proposition remark theorem"
+).split()
+DIRECTIVES = [*ADMONITIONS, *(f"prf:{kind}" for kind in STATEMENTS), "exercise", "solution", "tab-set", "tab-item"]
+ROLES = ["cite", "cite:p", "cite:t", "download", "eq", "glue:text", "prf:ref", "ref", "term"]
+GUIDE = 'See "Markup" in book/appendix/authors.md.'
+
+DIRECTIVE = re.compile(r"(:{3,})\{([\w:-]+)\} *+(.*)")
+ROLE = re.compile(r"\{([\w:+-]+)\}`([^`]+)`")
+GENERATED = re.compile(r"^```\{([\w:-]+)\}[^\n]*\n(.*?)^```[ \t]*$", re.DOTALL | re.MULTILINE)
+ANY_DIRECTIVE = re.compile(r"^[ >*+.\d-]*(?::{3,} *\{?|[`~]{3,} *\{)(\w[\w:-]*).*", re.MULTILINE)
+COMMENT = re.compile(r"<!--.*?-->", re.DOTALL)
+QUOTED = re.compile(
+    r"""
+      ^[ >]* (?P<fence> `{3,}+ | ~{3,}+ ) [ ]*+ (?P<directive> \{ )? [^`\n]* \n .*? ^[ >]* (?P=fence) [`~]* [ \t]* $
+    | (?P<text> \{ [\w:+-]+ \} ` [^`]+ ` | \\ [`\\] )  # the backquotes of a role, and an escaped one, open no span
+    | (?<!`) (?P<span> `++ ) (?: (?!\n\n) . )+? (?<!`) (?P=span) (?!`)
+    """,
+    re.DOTALL | re.MULTILINE | re.VERBOSE,
+)
+SIGNS = "`~{[]($:<"
+MASKS = "".join(chr(0xFDD0 + index) for index in range(len(SIGNS)))  # Unicode reserves these for internal use
+
+
+class MarkupError(ValueError):
+    """A file of the book has markup that cannot be converted for its readers."""
+
+
+def mask_code(text: str) -> str:
+    """Replace the signs of markup inside code spans and fenced code, so that no pattern matches there."""
+
+    def mask(found: re.Match[str]) -> str:
+        if found["directive"] or found["text"]:
+            return found[0]
+        return found[0].translate(str.maketrans(SIGNS, MASKS))
+
+    return QUOTED.sub(mask, text)
+
+
+def unmask_code(text: str) -> str:
+    return text.translate(str.maketrans(MASKS, SIGNS))
+
+
+def list_faults(text: str) -> Iterator[str]:
+    """Describe each directive and role that cannot be converted, with its remedy."""
+    text = COMMENT.sub("", mask_code(text))
+    for found in ANY_DIRECTIVE.finditer(text):
+        line = found[0].strip()
+        kind = found[1]
+        if kind not in DIRECTIVES:
+            yield f"the directive {{{kind}}} is not supported. Use plain Markdown, or one of: {', '.join(DIRECTIVES)}."
+        elif not DIRECTIVE.fullmatch(line):
+            yield f'"{unmask_code(line)}" is not supported. Begin the line with ":::{{{kind}}}", and close with ":::".'
+    for kind, _ in ROLE.findall(text):
+        if kind not in ROLES:
+            yield f"the role {{{kind}}} is not supported. Use plain Markdown, or one of: {', '.join(ROLES)}."
+
+
+def list_texts(path: Path) -> Iterator[tuple[str, str]]:
+    """Yield the location and the text of a page, or of each Markdown cell of a chapter."""
+    content = path.read_text(encoding="utf-8")
+    if path.suffix == ".md":
+        yield str(path), GENERATED.sub(drop_generated, mask_code(content))
+        return
+    for number, cell in enumerate(json.loads(content)["cells"], 1):
+        if cell["cell_type"] == "markdown":
+            yield f"{path}, cell {number} ({cell.get('id', 'no id')})", "".join(cell["source"])
+
+
+def drop_generated(found: re.Match[str]) -> str:
+    """A page may have directives that only the build can fill in. Its copy says so in their place."""
+    return found[0] if found[1] in DIRECTIVES else ""
+
+
+def check_markup(*paths: Path) -> None:
+    """Raise a `MarkupError` that lists all unsupported markup in these chapters and pages."""
+    texts = [entry for path in paths for entry in list_texts(path)]
+    faults = [f"{location}: {fault}" for location, text in texts for fault in list_faults(text)]
+    if faults:
+        raise MarkupError("\n".join([*dict.fromkeys(faults), GUIDE]))
