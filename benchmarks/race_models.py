@@ -42,15 +42,15 @@ def load_digits() -> tuple[Any, Any]:
 
 
 class Transformer(nn.Module):
-    """A language model with two layers and tied embeddings: 418,944 parameters at the default width."""
+    """A language model with two layers and tied embeddings: 418,944 parameters."""
 
-    def __init__(self, width: int = WIDTH) -> None:
+    def __init__(self) -> None:
         super().__init__()
-        self.words, self.positions = nn.Embedding(WORDS, width), nn.Embedding(CONTEXT, width)
+        self.words, self.positions = nn.Embedding(WORDS, WIDTH), nn.Embedding(CONTEXT, WIDTH)
         for embedding in (self.words, self.positions):
             nn.init.normal_(embedding.weight, std=0.02)
-        layer = functools.partial(nn.TransformerEncoderLayer, width, 4, 4 * width, 0, batch_first=True, norm_first=True)
-        self.layers, self.norm = nn.ModuleList([layer(), layer()]), nn.LayerNorm(width)
+        layer = functools.partial(nn.TransformerEncoderLayer, WIDTH, 4, 4 * WIDTH, 0, batch_first=True, norm_first=True)
+        self.layers, self.norm = nn.ModuleList([layer(), layer()]), nn.LayerNorm(WIDTH)
 
     def forward(self, tokens: Any) -> Any:
         x, mask = self.words(tokens) + self.positions.weight, nn.Transformer.generate_square_subsequent_mask(CONTEXT)

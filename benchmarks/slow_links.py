@@ -37,7 +37,7 @@ def limit_rate(megabits: int) -> None:
     run(f"tc qdisc replace dev {INTERFACE} root tbf rate {megabits}mbit burst {burst}kb latency 1s")
 
 
-def count_sent(interface: str = INTERFACE) -> int:
+def count_sent() -> int:
     """The bytes that have left this host."""
     lines = Path("/proc/self/net/dev").read_text().splitlines()
-    return next(int(line.partition(":")[2].split()[8]) for line in lines if line.strip().startswith(f"{interface}:"))
+    return next(int(line.partition(":")[2].split()[8]) for line in lines if line.strip().startswith(f"{INTERFACE}:"))

@@ -13,7 +13,6 @@ from dqlab.streams import stream
 from tests.support import oracles
 from tests.support.sparse_runs import ADAPTIVE, BATCH, DEFAULTS, DIM, FREE, NAMES, STEPS, WORKERS, problem, run
 
-READINGS = ["shared", "local", None]
 QUANTIZERS = {"TernGrad": dqq.TernGrad(DIM), "Threshold": dqq.Threshold(DIM)}
 UPDATES = {
     "prox_gd": oracles.mirror_update,

@@ -11,7 +11,7 @@ import pytest
 
 from tests.conftest import ROOT
 from tests.support.checkout import Checkout
-from tests.support.commands import printed, runs
+from tests.support.commands import runs
 
 
 @pytest.fixture
@@ -68,7 +68,7 @@ def test_serving_the_book(command, built):
     assert page == (built / "_build/html/book/intro.html").read_text(encoding="utf8")
 
 
-@runs(".venv/bin/python book/workspace.py", exhaustive=printed("python book/workspace.py"))
+@runs(".venv/bin/python book/workspace.py", exhaustive=["python book/workspace.py"])
 def test_filling_the_workspace(command, tmp_path):
     checkout = Checkout(tmp_path)
     checkout.link_environment()
@@ -80,7 +80,7 @@ def test_filling_the_workspace(command, tmp_path):
 @runs(
     "make lab",
     ".venv/bin/jupyter lab book",
-    exhaustive=printed(".venv/bin/jupyter lab notebooks", "jupyter lab notebooks"),
+    exhaustive=[".venv/bin/jupyter lab notebooks", "jupyter lab notebooks"],
 )
 def test_opening_jupyterlab(command, checkout, tmp_path, monkeypatch):
     shutil.rmtree(checkout / "_build" / "html", ignore_errors=True)  # as in a student's copy

@@ -263,14 +263,6 @@ class LastCoordinateLost(Ternary):
         return vector
 
 
-class DividesByNorm(Ternary):
-    def encode(self, x, rng):
-        return super().encode(x / np.abs(x).max() * self.bound, rng)
-
-    def decode(self, message):
-        return super().decode(message)
-
-
 class NormOfZero(Ternary):
     """Sends the largest coordinate as a fraction of itself."""
 

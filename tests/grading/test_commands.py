@@ -8,14 +8,14 @@ import pytest
 
 from tests.conftest import ROOT
 from tests.support.checkout import Checkout
-from tests.support.commands import printed, run_activated, runs
+from tests.support.commands import run_activated, runs
 
 ASSIGNMENTS = sorted(path.stem for path in (ROOT / "book" / "coursework" / "masters").glob("*.ipynb"))
 needs_masters = pytest.mark.skipif(not ASSIGNMENTS, reason="the public copy has no masters")
 
 
 @needs_masters
-@runs("make assignments TERM=2027", exhaustive=printed("make assignments", "dqlab assignments --term 2027"))
+@runs("make assignments TERM=2027", exhaustive=["make assignments", "dqlab assignments --term 2027"])
 def test_making_the_assignments(command, checkout):
     run_activated(checkout, command)
     changed = checkout.run("git status --porcelain")
@@ -27,7 +27,7 @@ def test_making_the_assignments(command, checkout):
 
 
 @needs_masters
-@runs("make public-copy OUT=../public", exhaustive=printed("dqlab public-copy ../public"))  # make calls the second
+@runs("make public-copy OUT=../public", exhaustive=["dqlab public-copy ../public"])  # make calls the second
 def test_making_the_public_copy(command, checkout):
     """The second command updates what the first wrote."""
     run_activated(checkout, command)
@@ -57,10 +57,8 @@ def test_grading_without_arguments_says_what_it_needs(command, checkout):
     assert "SUBMISSIONS=dir OUT=dir" in checkout.run(command, status=2)
 
 
-WITH_MAKE, WITHOUT_MAKE = printed(
-    "make grade SUBMISSIONS=submissions/warm-up OUT=marks/warm-up",
-    "dqlab grade --submissions submissions/warm-up --out marks/warm-up",
-)
+WITH_MAKE = "make grade SUBMISSIONS=submissions/warm-up OUT=marks/warm-up"
+WITHOUT_MAKE = "dqlab grade --submissions submissions/warm-up --out marks/warm-up"
 
 
 def list_gradings():

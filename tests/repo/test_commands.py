@@ -10,24 +10,20 @@ import sys
 import pytest
 
 from tests.support.checkout import Checkout
-from tests.support.commands import printed, run_activated, runs
+from tests.support.commands import run_activated, runs
 
 # --- installing ------------------------------------------------------------------------------------------------------
 
-(CREATE,) = printed("python3 -m venv .venv")
-(READY,) = printed(
-    """.venv/bin/python -c "from dqlab import coursework; coursework.grader('warm-up'); print('ready')\""""
-)
+CREATE = "python3 -m venv .venv"
+READY = """.venv/bin/python -c "from dqlab import coursework; coursework.grader('warm-up'); print('ready')\""""
 
 
-INSTALLATIONS = printed(
-    ".venv/bin/python -m pip install .",
-)
+INSTALLATIONS = [".venv/bin/python -m pip install ."]
 # make has installed the environment of these tests in this way.
-EDITABLE_INSTALLATIONS = printed(
+EDITABLE_INSTALLATIONS = [
     '.venv/bin/python -m pip install -e ".[grading]" jupyterlab myst-nb',
     '.venv/bin/python -m pip install -e ".[grading]"',
-)
+]
 
 
 @pytest.mark.parametrize(
@@ -48,7 +44,7 @@ def test_installing(command, tmp_path):
     assert where.startswith(str(checkout / ("dqlab" if " -e " in command else ".venv")))
 
 
-FIRST_RESULT = printed(".venv/bin/dqlab example first.toml", ".venv/bin/dqlab run first.toml")
+FIRST_RESULT = [".venv/bin/dqlab example first.toml", ".venv/bin/dqlab run first.toml"]
 
 
 def test_the_first_result(checkout):

@@ -3,11 +3,6 @@
 import pytest
 
 
-def printed(*commands):
-    """Return these commands, which are quoted from a document."""
-    return list(commands)
-
-
 def runs(*commands, exhaustive=()):
     """Parametrize a test with each of these commands.
 

@@ -8,15 +8,15 @@ TABLE = Path(__file__).with_name("durations.csv")
 SHORTEST = 5  # seconds; the order of shorter files does not matter
 
 
-def read_durations(table: Path = TABLE) -> dict[str, int]:
-    with table.open(encoding="utf8", newline="") as file:
+def read_durations() -> dict[str, int]:
+    with TABLE.open(encoding="utf8", newline="") as file:
         return {row["file"]: int(row["seconds"]) for row in csv.DictReader(file)}
 
 
-def store_durations(measured: Mapping[str, float], root: Path, table: Path = TABLE) -> None:
+def store_durations(measured: Mapping[str, float], root: Path) -> None:
     """Replace the rows of the measured files, and drop those of files that no longer exist."""
-    merged = read_durations(table) | {name: round(seconds) for name, seconds in measured.items()}
+    merged = read_durations() | {name: round(seconds) for name, seconds in measured.items()}
     rows = [(name, seconds) for name, seconds in merged.items() if seconds >= SHORTEST and (root / name).is_file()]
     rows.sort(key=lambda row: (-row[1], row[0]))
-    with table.open("w", encoding="utf8", newline="") as file:
+    with TABLE.open("w", encoding="utf8", newline="") as file:
         csv.writer(file, lineterminator="\n").writerows([("file", "seconds"), *rows])

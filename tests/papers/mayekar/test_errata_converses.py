@@ -10,8 +10,6 @@ from dqlab import problems
 from dqlab.experiments import mayekar as experiments
 from dqlab.theory import mayekar
 
-LOG_E = math.log2(math.e)
-
 
 def test_A12_simq_plus_is_for_p_from_2_on():
     """At p = 1 the k of Section 4.2 is d^2: 12.4 bits a coordinate at d = 1024, where 3 a coordinate are enough."""
