@@ -19,13 +19,17 @@ ROOT = Path(__file__).resolve().parents[1]
 DIST = ROOT / "dist"
 
 
+def copy_sources(target: Path) -> None:
+    """Copy what a wheel is built from: setuptools would pack deleted modules that an earlier build has left here."""
+    for name in ("pyproject.toml", "_toc.yml", "README.md", "LICENSE", "LICENSE-TEXT"):
+        shutil.copy(ROOT / name, target)
+    for name in ("dqlab", "book"):
+        shutil.copytree(ROOT / name, target / name, ignore=shutil.ignore_patterns("__pycache__"))
+
+
 def build_wheel(out: Path) -> None:
-    """Build from a copy: setuptools would pack deleted modules that an earlier build has left in its folder."""
     with tempfile.TemporaryDirectory() as copy:
-        for name in ("pyproject.toml", "_toc.yml", "README.md", "LICENSE", "LICENSE-TEXT"):
-            shutil.copy(ROOT / name, copy)
-        for name in ("dqlab", "book"):
-            shutil.copytree(ROOT / name, Path(copy, name), ignore=shutil.ignore_patterns("__pycache__"))
+        copy_sources(Path(copy))
         subprocess.run([sys.executable, "-m", "pip", "wheel", "--quiet", "--no-deps", "-w", out, copy], check=True)
 
 

@@ -3,7 +3,6 @@
 import os
 import re
 import runpy
-import shutil
 import subprocess
 import sys
 import zipfile
@@ -17,12 +16,11 @@ from tests.conftest import ROOT
 
 @pytest.fixture(scope="module")
 def wheel(tmp_path_factory):
-    """The wheel, built from a copy: setuptools leaves folders where it builds."""
+    """The wheel, built from the same files as in `make dist`."""
     source, out = tmp_path_factory.mktemp("source"), tmp_path_factory.mktemp("wheel")
-    for name in ("pyproject.toml", "_toc.yml", "README.md", "LICENSE", "LICENSE-TEXT"):
-        shutil.copy(ROOT / name, source)
-    shutil.copytree(ROOT / "dqlab", source / "dqlab", ignore=shutil.ignore_patterns("__pycache__"))
-    shutil.copytree(ROOT / "book", source / "book", ignore=shutil.ignore_patterns("_ext", "_static", "coursework"))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.syspath_prepend(ROOT / "book")
+        runpy.run_path(str(ROOT / "book" / "dist.py"))["copy_sources"](source)
     build = f"from setuptools import build_meta; build_meta.build_wheel({str(out)!r})"
     subprocess.run([sys.executable, "-c", build], cwd=source, check=True, capture_output=True)
     return next(out.glob("*.whl"))
