@@ -26,7 +26,6 @@ POINTS = {
 TITLES = {"scratch": "A transformer from scratch", "fine-tuning": "Fine-tuning"}
 CHECKS = ["exact", "one worker", "one average", "trivial model"]
 RIVALS = ["exact", "larger batch", "DiLoCo", "Rounds, defaults", "Rounds, period 2", "Rounds, rule", *LINES]
-IDEAS = ["Rounds, rule 24", "Rounds 24", "Rounds, schedule 24", "Rounds, transform 24"]
 
 
 def summarise() -> pd.DataFrame:
@@ -72,7 +71,6 @@ def render_tables(summary: pd.DataFrame) -> dict[Path, str]:
     tables = {
         "checks": pd.DataFrame(checks).reset_index(names="Method"),
         "gradients": tabulate(scratch[scratch.method.str.match("exact|hook|Power|top")]).drop(columns="Period"),
-        "ideas": tabulate(scratch.loc[IDEAS]).drop(columns="Tuning runs"),
         "rule": tabulate(summary.loc["shorter"].sort_values(["budget", "period"])).drop(columns="Tuning runs"),
     }
     for task in (*TITLES, "classes"):
