@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from .assertions import DEFINITION, relax_assertions
 from .labels import name_code
 from .markdown import Converter
 
@@ -23,14 +24,15 @@ try:
 except ImportError:
     print('dqlab is not installed here. In the folder of the project, run: pip install ".[book]"')"""
 
+# It runs among the chapter's variables, so its own begin with an underscore.
 ASK = '''\
 # In JupyterLab the next results wait until an answer is chosen.
 from IPython.display import HTML, display
-unanswered = ".jp-CodeCell:has(.dq-predict):not(:has(.dq-predict input:checked))"
-result = " + .jp-CodeCell:not(:has(.dq-predict))"
-results = ", ".join(unanswered + result * distance for distance in range(1, 7))
-display(HTML(f"""<style>:is({results}) .jp-OutputArea-child {{display: none}}
-{unanswered}{result} .jp-OutputArea::before {{content: "The result appears when you have chosen an answer above."}}</style>"""))
+_unanswered = ".jp-CodeCell:has(.dq-predict):not(:has(.dq-predict input:checked))"
+_result = " + .jp-CodeCell:not(:has(.dq-predict))"
+_results = ", ".join(_unanswered + _result * distance for distance in range(1, 7))
+display(HTML(f"""<style>:is({_results}) .jp-OutputArea-child {{display: none}}
+{_unanswered}{_result} .jp-OutputArea::before {{content: "The result appears when you have chosen an answer above."}}</style>"""))
 '''
 
 
@@ -43,10 +45,19 @@ def convert_chapter(notebook: Json, converter: Converter, note: str, outputs: Ma
             cells += convert_text_cell(cell, converter)
         else:
             cells.append(convert_code_cell(cell, outputs.get(cell["id"], []), is_first=cell is first))
+    define_guard(cells)
     cells[0]["source"] += f"\n\n{note}"
     cells.insert(1, convert_code_cell({"id": MARK, "source": START, "metadata": {}}, []))
     metadata = {key: value for key, value in notebook["metadata"].items() if key in ("kernelspec", "language_info")}
     return {"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5}
+
+
+def define_guard(cells: list[Json]) -> None:
+    """Put what the relaxed assertions need below the title of the first folded cell."""
+    for cell in cells:
+        if cell["source"].startswith("# @title "):
+            cell["source"] = cell["source"].replace("\n", f"\n{DEFINITION}", 1)
+            return
 
 
 def convert_text_cell(cell: Json, converter: Converter) -> Iterator[Json]:
@@ -65,7 +76,7 @@ def convert_code_cell(cell: Json, outputs: list[Json], is_first: bool = False) -
         source = TITLE.format("Predict, then run") + ASK + source
     elif tags & {"hide-input", "hide-cell", "remove-input", "remove-cell"}:
         metadata |= FOLDED
-        source = format_title(source, tags, outputs, is_first) + source
+        source = format_title(source, tags, outputs, is_first) + relax_assertions(source, tags)
     empty: Json = {"cell_type": "code", "execution_count": None, "outputs": []}
     return {**empty, "id": cell["id"], "metadata": metadata, "source": source}
 
