@@ -12,8 +12,10 @@ from bs4 import BeautifulSoup
 from pybtex.database import parse_file
 
 from dqlab._book.anchors import ANCHOR
+from dqlab._book.assertions import relax_assertions
 from dqlab._book.contents import CONTENTS
 from dqlab._book.copies import MACROS, Copy
+from dqlab._book.markup import mask_code
 from dqlab._book.sources import Sources
 from tests.conftest import ROOT
 from tests.support.book import CHAPTERS
@@ -58,13 +60,13 @@ def test_no_role_directive_or_key_is_left(texts, sources):
     keys = {key for key in keys if not key.isalpha()}  # "troubles" is also a word
     assert len(texts) > len(CHAPTERS) and "may-simq-theorem-4-1" in keys
     for path, text in texts.items():
-        prose = re.sub(r"(?s)^```\w*\n.*?^```$|(?<!\})`[^`\n]+`", "code", text, flags=re.MULTILINE)
+        prose = re.sub(r"(?s)^(`{3,})\w*\n.*?^\1$|`` [^\n]+? ``|(?<!\})`[^`\n]+`", "code", text, flags=re.MULTILINE)
         assert not RAW.findall(prose), path
         assert not keys.intersection(re.findall(r"[\w-]+", ADDRESS.sub("]", prose))), path
 
 
 def test_links_lead_to_files_and_cells_of_the_copy(folder, texts):
-    links = {(path.parent, address) for path, text in texts.items() for address in ADDRESS.findall(text)}
+    links = {(path.parent, address) for path, text in texts.items() for address in ADDRESS.findall(mask_code(text))}
     assert (folder / "precision", "oracles.ipynb#cell-id=label-may-thm-2-3") in links
     for parent, address in links:
         file, _, cell = address.partition("#cell-id=")
@@ -89,7 +91,8 @@ def test_notebooks_are_valid_and_have_the_code_of_the_book(folder):
         if path.name == CONTENTS:
             continue
         for cell in nbformat.read(ROOT / "book" / path.relative_to(folder), as_version=4).cells:
-            assert cell.cell_type != "code" or code[cell.id].endswith(cell.source), path
+            if cell.cell_type == "code" and not code[cell.id].endswith(cell.source):
+                assert code[cell.id].endswith(relax_assertions(cell.source, set(cell.metadata.tags))), path
 
 
 def test_every_chapter_opens_with_pictures_that_need_no_trust(folder, sources):
