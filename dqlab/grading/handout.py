@@ -6,6 +6,7 @@ from pathlib import Path
 
 from jinja2 import Environment
 
+from .._book.markup import mask_code, unmask_code
 from .handing_out import install_cell
 
 PAGE = Environment(autoescape=True, trim_blocks=True, lstrip_blocks=True).from_string("""\
@@ -98,8 +99,8 @@ def render(cell):
     answer = "otter_answer_cell" in cell.metadata.get("tags", [])
     if cell.cell_type == "code":
         return {"kind": "code", "answer": answer, "html": Highlight2HTML()(cell.source, language="python")}
-    words = re.sub(r"(?<!!)\[([^\]]+)\]\((?!https?:|#)[^)\s]+\)", r"\1", cell.source)
-    return {"kind": "markdown", "answer": answer, "html": ANCHOR.sub("", markdown2html_mistune(words))}
+    words = re.sub(r"(?<!!)\[([^\]]+)\]\((?!https?:|#)[^)\s]+\)", r"\1", mask_code(cell.source))
+    return {"kind": "markdown", "answer": answer, "html": ANCHOR.sub("", markdown2html_mistune(unmask_code(words)))}
 
 
 def mathjax():
