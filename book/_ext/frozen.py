@@ -20,6 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PACKAGES = ("numpy", "numba", "scipy")
 NEEDS_DATA = "needs-data-"  # a tag, followed by the name of a data set that has to be downloaded
 TIMED = "timed"  # the tag of a cell that shows measured seconds
+KEPT = "keep_output"  # the tag of a cell whose outputs also stay in the chapter itself, where a diff shows them
 LOADS_CORPUS = "loads-docstrings"  # the tag of a cell whose data depend on the versions of the installed packages
 SHEET = re.compile(r'<style data-sheet="[\w.-]+">.*?</style>', re.DOTALL)
 
@@ -126,6 +127,26 @@ def save(path: Path, executed: NotebookNode, folder: str) -> None:
         content = stored
     file = locate(path, folder)
     file.parent.mkdir(parents=True, exist_ok=True)
+    replace_file(file, json.dumps(content, indent=1, sort_keys=True, ensure_ascii=False))
+    if folder == outputs.STORED:
+        renew_kept_outputs(path)
+
+
+def renew_kept_outputs(path: Path) -> None:
+    """Give the chapter's kept cells their stored outputs, and strip all other cells."""
+    notebook = read(path)  # again, since the author may have saved it during the execution
+    stored = outputs.read_cells(locate(path))
+    cells = outputs.list_code_cells(notebook)
+    if [outputs.digest_code(cell) for cell in cells] != [entry["code"] for entry in stored]:
+        return
+    for cell, entry in zip(cells, stored, strict=True):
+        cell["outputs"] = nbformat.from_dict(entry["outputs"]) if has_tag(cell, KEPT) else []
+        cell["execution_count"] = None
+    if notebook != read(path):
+        replace_file(path, nbformat.writes(notebook))
+
+
+def replace_file(file: Path, text: str) -> None:
     part = file.with_suffix(".part")
-    part.write_bytes(json.dumps(content, indent=1, sort_keys=True, ensure_ascii=False).encode() + b"\n")
+    part.write_bytes(f"{text}\n".encode())
     part.replace(file)

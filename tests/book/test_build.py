@@ -92,6 +92,17 @@ def test_the_newer_of_stored_and_executed_outputs_is_shown_unless_it_is_damaged(
     assert load_output(path) == EXECUTED
 
 
+def test_freezing_renews_the_outputs_that_a_chapter_keeps(house, monkeypatch):
+    monkeypatch.setattr(frozen, "has_tag", lambda cell, tag: cell.source == tag)
+    path = write_chapter(house, "part/one", "steps = 3", "keep_output")
+    save_output(path, "old")
+    save_output(path, "new")
+    save_output(path, "only built", EXECUTED)
+    plain, kept = frozen.read(path).cells[-2:]
+    assert plain.outputs == []
+    assert kept.outputs[0].text == "new"
+
+
 def test_timings_are_stored_anew_only_with_another_change(house, monkeypatch):
     monkeypatch.setattr(frozen, "has_tag", lambda cell, tag: cell.source == tag)
     path = write_chapter(house, "part/one", "timed")

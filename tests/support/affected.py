@@ -67,8 +67,9 @@ def run_pytest(paths, options):
 
 
 def main(since="main"):
-    files = set(map(find_source, list_changed(since)))
-    print(f"Files changed since {since}: {len(files)}")
+    changed = list_changed(since)
+    print(f"Files changed since {since}: {len(changed)}")
+    files = set(map(find_source, changed))
     table = read_table()
     selections = [select_tests(file, table) for file in files]
     tests = {test for selected, _ in selections for test in selected}
