@@ -9,24 +9,27 @@ import pandas as pd
 import pytest
 
 import dqlab as dq
+from dqlab._book import outputs
 from dqlab.comparison import Comparison
 from dqlab.coursework.challenge import keep
 from dqlab.grading import masters
 from dqlab.grading.state import terms
 from tests.support.ranks import open_launcher
-from tests.support.release_files import course, hook, marking, read_expected, rounds
+from tests.support.release_files import chapter, checkpoints, course, hook, marking, read_expected, rounds
 from tests.support.release_files.results import describe, run_command
 
 STORED = Path(__file__).parent / "stored"
 RELEASES = sorted(STORED.glob("release-*"))
 PARTS = {"runs", "comparison", "timed", "distortion", "compressed", "hook", "grades", "gradebook", "leaderboard"}
-SINCE_0_5 = {"metrics", "update", "rounds", "reader"}  # tests/browser/test_work.py opens the last
+SINCE_0_6 = {"checkpoints", "chapter"}
+SINCE_0_5 = SINCE_0_6 | {"metrics", "update", "rounds", "reader"}  # tests/browser/test_work.py opens the last
 SINCE_0_4 = SINCE_0_5 | {"metric", "marking"}
 PARTS |= SINCE_0_4
 ABSENT = {
     "release-0.2": SINCE_0_4 | {"timed", "distortion", "compressed", "hook", "gradebook"},  # its hook is in hook-1
     "release-0.3": SINCE_0_4,
     "release-0.4": SINCE_0_5,
+    "release-0.5": SINCE_0_6,
 }
 
 
@@ -179,6 +182,22 @@ def test_the_hook_resumes(folder, exchange, distributed, run_ranks, tmp_path):
 @for_every("rounds")
 def test_rounds_resume(folder, run_ranks):
     np.testing.assert_allclose(run_ranks(rounds.resume_checkpoint, folder), read_expected(folder), atol=1e-5)
+
+
+@for_every("checkpoints")
+@pytest.mark.parametrize("layout", checkpoints.RANKS)
+def test_rounds_resume_from_a_distributed_checkpoint(folder, layout, run_ranks):
+    expected = read_expected(folder)
+    pytest.importorskip("torch", minversion=expected["torch"])  # the folder's format is PyTorch's
+    resumed = run_ranks(checkpoints.resume_checkpoint, folder, layout, workers=checkpoints.RANKS[layout])
+    np.testing.assert_allclose(resumed, expected[layout], atol=1e-5)
+
+
+@for_every("chapter")
+def test_a_frozen_chapter_needs_no_execution(folder):
+    file = outputs.find_outputs(folder, chapter.NAME)
+    assert outputs.read_cells(file)[0]["outputs"][0]["text"] == "η = 0.25\n"
+    assert outputs.read_values(file, chapter.TEXT) == {"mean:.2f": "0.67"}
 
 
 @pytest.fixture(scope="module")

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import dqlab
 
-from . import course, hook, marking, reader, results, rounds
+from . import chapter, checkpoints, course, hook, marking, reader, results, rounds
 
 WRITERS = {
     "runs": results.write_runs,
@@ -22,6 +22,8 @@ WRITERS = {
     "update": results.write_update,
     "hook": hook.write_hook,
     "rounds": rounds.write_rounds,
+    "checkpoints": checkpoints.write_checkpoints,
+    "chapter": chapter.write_chapter,
     "reader": reader.write_reader,
     "grades": course.write_grades,
     "gradebook": course.write_gradebook,
