@@ -19,7 +19,7 @@ GUIDE = 'See "Markup" in book/appendix/authors.md.'
 DIRECTIVE = re.compile(r"(:{3,})\{([\w:-]+)\} *+(.*)")
 ROLE = re.compile(r"\{([\w:+-]+)\}`([^`]+)`")
 GENERATED = re.compile(r"^```\{([\w:-]+)\}[^\n]*\n(.*?)^```[ \t]*$", re.DOTALL | re.MULTILINE)
-ANY_DIRECTIVE = re.compile(r"^[ >*+.\d-]*(?::{3,} *\{?|[`~]{3,} *\{)(\w[\w:-]*).*", re.MULTILINE)
+ANY_DIRECTIVE = re.compile(r"^[ >*+.\d-]*(?::{3,} *\{?|[`~]{3,} *\{)(\w[\w:-]*+).*", re.MULTILINE)
 COMMENT = re.compile(r"<!--.*?-->", re.DOTALL)
 QUOTED = re.compile(
     r"""
