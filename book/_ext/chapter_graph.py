@@ -22,7 +22,7 @@ Point = tuple[float, float]
 
 # Lengths in points.
 INCH = 72
-WIDTH = 400  # fits a 360 px screen without scrolling
+WIDTH = 384  # fits a 360 px screen without scrolling
 LAYER_HEIGHT = 58
 BOX_WIDTH = 26
 BOX_HEIGHT = 20
