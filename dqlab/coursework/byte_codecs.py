@@ -33,11 +33,21 @@ def forbid_library() -> Iterator[None]:
     ...
     AssertionError: write it yourself: your code calls dqlab.theory
     """
+    with _watch_calls(interrupt=False):
+        yield
+
+
+@contextmanager
+def _watch_calls(*, interrupt: bool) -> Iterator[None]:
+    """Refuse forbidden calls at the end of the block, and with `interrupt` also at the first of them."""
     files: set[str] = set()
 
     def watch(frame: FrameType, event: str, _: object) -> None:
-        if event == "call":
-            files.add(frame.f_code.co_filename)
+        file = frame.f_code.co_filename
+        if event == "call" and file not in files:
+            files.add(file)
+            if interrupt:
+                _refuse_forbidden({file})
 
     before = sys.getprofile()
     sys.setprofile(watch)
@@ -45,6 +55,10 @@ def forbid_library() -> Iterator[None]:
         yield
     finally:
         sys.setprofile(before)
+    _refuse_forbidden(files)
+
+
+def _refuse_forbidden(files: set[str]) -> None:
     called = [name for name in FORBIDDEN if any(f".{name}.".replace(".", os.sep) in file for file in files)]
     if called:
         raise AssertionError(f"write it yourself: your code calls {', '.join(called)}")
@@ -103,10 +117,13 @@ def round_trip(
 
 def _run_encoder(encode: Callable[..., Any], sent: Sequence[Any], receiver: int) -> bytes | str:
     """The message, or a text that says why there is none."""
-    if os.getpid() != receiver:  # an audit hook cannot be removed, so only the forked copy gets one
+    is_forked = os.getpid() != receiver
+    if is_forked:  # an audit hook cannot be removed, so only the forked copy gets one
         sys.addaudithook(_refuse_writing)
     try:
-        with _restore_variables(encode), forbid_library():
+        # The copy cannot cache kernels, so a forbidden call would compile them anew for every message.
+        # The notebook's own process is not interrupted, which could leave a module half imported.
+        with _restore_variables(encode), _watch_calls(interrupt=is_forked):
             message = encode(*copy.deepcopy(sent))
     except Exception as error:
         return f"the encoder failed: {_describe(error)}"

@@ -1,5 +1,7 @@
 """Only the bytes of a message reach a student's decoder, and a codec's score comes from that message."""
 
+import contextlib
+import os
 import sys
 from typing import Any
 
@@ -53,6 +55,26 @@ def test_only_the_encoder_may_not_write_files(tmp_path: Any) -> None:
 def test_what_is_refused(encode: Any, decode: Any, words: str) -> None:
     with pytest.raises(AssertionError, match=words):
         coursework.round_trip(encode, decode, (), ())
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="only a forked encoder is interrupted")
+def test_an_encoder_is_stopped_at_its_first_call_of_the_library():
+    def encode():
+        dq.theory.rate_distortion.gaussian_bound(1)
+        os._exit(0)
+
+    with pytest.raises(AssertionError, match="write it yourself: your code calls dqlab.theory"):
+        coursework.round_trip(encode, list, (), ())
+
+
+def test_an_encoder_that_catches_the_refusal_is_still_refused():
+    def encode():
+        with contextlib.suppress(AssertionError):
+            dq.theory.rate_distortion.gaussian_bound(1)
+        return b"7"
+
+    with pytest.raises(AssertionError, match="write it yourself: your code calls dqlab.theory"):
+        coursework.round_trip(encode, list, (), ())
 
 
 def test_the_score_of_a_matrix_worked_by_hand() -> None:
