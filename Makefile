@@ -149,8 +149,15 @@ lab: $(LAB) ## open your own copies of the chapters and assignments, in notebook
 	@$(BIN)/dqlab install-kernels || true
 	@$(BIN)/jupyter lab notebooks
 
-bench: $(TEST) ## run the benchmarks
-	@for file in benchmarks/bench_*.py; do echo "== $$file"; DQLAB_PORTABLE_KERNELS= $(BIN)/python $$file || exit 1; done
+# The scripts in benchmarks/micro run as modules.
+BENCHED = $(wildcard $(foreach name,$(or $(ONLY),*),benchmarks/bench_$(name).py benchmarks/micro/bench_$(name).py))
+
+bench: $(TEST) ## run the benchmarks, which change no stored table (ONLY="ratq simq": some of them)
+	@test -n "$(BENCHED)" || { echo "No benchmark is called $(ONLY). See benchmarks/README.md."; exit 2; }
+	@failed=; for file in $(BENCHED); do \
+		case $$file in */micro/*) script="-m benchmarks.micro.$$(basename $$file .py)";; *) script=$$file;; esac; \
+		echo "== $$file"; DQLAB_PORTABLE_KERNELS= $(BIN)/python $$script || failed="$$failed $$file"; \
+	done; test -z "$$failed" || { echo "Failed:$$failed"; exit 1; }
 
 assignments: $(GRADE) ## students' notebooks, graders, solutions, handouts and exams from the masters (TERM=2027: a new term, which is stored)
 	@$(BIN)/python -m dqlab.grading.assignments $(NAMES) $(if $(filter command,$(origin TERM)),--term "$(TERM)")

@@ -8,9 +8,9 @@ import itertools
 import time
 from collections.abc import Callable
 
-import native  # noqa: F401
 import numba
 import numpy as np
+import shared.native  # noqa: F401
 from speed_page import DIM, shown, write
 
 import dqlab as dq

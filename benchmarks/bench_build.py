@@ -18,8 +18,8 @@ from collections import Counter
 from pathlib import Path
 from typing import NamedTuple
 
-import native  # noqa: F401
 import nbformat
+import shared.native  # noqa: F401
 
 ROOT = Path(__file__).resolve().parents[1]
 WARM, COLD, ALL = 20, 35, 16 * 60

@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping
 
 import numpy as np
 import scipy.sparse as sp
-from timing import report
+from shared.timing import report
 
 import dqlab as dq
 

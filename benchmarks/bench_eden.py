@@ -17,9 +17,9 @@ from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 from typing import Any, NamedTuple
 
-import native  # noqa: F401
 import numba
 import numpy as np
+import shared.native  # noqa: F401
 
 DIM, WIDTHS = 1 << 20, (1, 2, 3, 4)
 ROW = 4096  # faiss codes a batch of vectors, each with a scale of its own

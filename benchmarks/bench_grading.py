@@ -13,7 +13,7 @@ import tempfile
 import time
 from pathlib import Path
 
-import native  # noqa: F401
+import shared.native  # noqa: F401
 
 from dqlab.grading import autograder, grade
 from dqlab.grading.execution import sandbox

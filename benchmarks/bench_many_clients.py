@@ -9,9 +9,9 @@ import time
 import tracemalloc
 from collections.abc import Callable
 
-import native  # noqa: F401
 import numpy as np
-import one_thread  # noqa: F401
+import shared.native
+import shared.one_thread  # noqa: F401
 
 import dqlab as dq
 

@@ -4,8 +4,8 @@ import functools
 import time
 from collections.abc import Callable
 
-import native  # noqa: F401
 import numpy as np
+import shared.native  # noqa: F401
 import torch
 from torch import nn
 

@@ -9,8 +9,8 @@ import argparse
 import time
 import tracemalloc
 
-import native  # noqa: F401
 import numpy as np
+import shared.native  # noqa: F401
 import torch
 import torch.distributed as dist
 
@@ -53,7 +53,10 @@ def main() -> None:
     parser.add_argument("--millions", type=int, default=10, help="of parameters")
     parser.add_argument("--bits", type=float, default=1.0)
     arguments = parser.parse_args()
-    dist.init_process_group("gloo")
+    if dist.is_torchelastic_launched():
+        dist.init_process_group("gloo")
+    else:
+        dist.init_process_group("gloo", store=dist.HashStore(), rank=0, world_size=1)
     torch.manual_seed(dist.get_rank())
     result = measure(arguments.millions, arguments.bits)
     if dist.get_rank() == 0:

@@ -6,8 +6,8 @@ The first call loads numba's own library, and SciPy's linear algebra with it, ev
 import subprocess
 import sys
 
-import native  # noqa: F401
 import numpy as np
+import shared.native  # noqa: F401
 
 IMPORT = """
 import time, numpy

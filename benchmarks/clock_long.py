@@ -2,17 +2,16 @@
 
 import functools
 
-import one_thread  # noqa: F401
+import shared.one_thread
 
 # isort: split
-import native  # noqa: F401
 import pandas as pd
-import race_machine
-import slow_links
+import shared.native  # noqa: F401
 from long_run.ranks import launch
 from long_run.real_training import Outcome, train_rank
 from long_run.results import FOLDER, SEEDS, STEPS, WORKERS, Row, Run, read_runs
 from long_run.running import load_characters
+from shared import race_machine, slow_links
 
 MEGABITS = 100
 ROWS = {"Rounds, defaults": Row("scratch", "Rounds, defaults", 0), "plain DDP": Row("scratch", "exact", 0)}

@@ -4,7 +4,7 @@ import math
 
 import numpy as np
 import pandas as pd
-from race_results import (
+from hook.race_results import (
     CASE,
     PAGE,
     UNLIMITED,

@@ -12,15 +12,13 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-import array_quantizers as arrays
-import bench_dsgd
-import every_quantizer
 import numba
 import numpy as np
-import numpy_loops
-import plain_kernels
+from micro import bench_dsgd
+from shared.timing import side_by_side
+from speed import array_quantizers as arrays
+from speed import every_quantizer, numpy_loops, plain_kernels
 from threadpoolctl import threadpool_limits
-from timing import side_by_side
 
 import dqlab as dq
 from dqlab._jit._arrays import aligned

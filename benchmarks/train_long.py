@@ -2,7 +2,7 @@
 
 import hashlib
 
-import one_thread  # noqa: F401
+import shared.one_thread  # noqa: F401
 import torch
 from filelock import FileLock, Timeout
 from long_run.results import Run, list_runs, read_runs, save_run

@@ -17,16 +17,15 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
-import native  # noqa: F401
 import numpy as np
 import pandas as pd
-import race_machine
 import race_page
-import slow_links
+import shared.native  # noqa: F401
 import torch
 import torch.distributed as dist
-from race_models import TASKS, Task, compute_loss
-from race_results import PAGE, UNLIMITED
+from hook.race_models import TASKS, Task, compute_loss
+from hook.race_results import PAGE, UNLIMITED
+from shared import race_machine, slow_links
 from torch.distributed.algorithms.ddp_comm_hooks import default_hooks, powerSGD_hook
 
 import dqlab as dq

@@ -7,9 +7,9 @@ import tempfile
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-import slow_links
 import torch
 import torch.distributed as dist
+from shared import slow_links
 
 from .real_training import Outcome
 from .results import WORKERS

@@ -19,7 +19,7 @@ def main() -> None:
     if arguments.job == "page":
         job.write_page()
         return
-    importlib.import_module("benchmarks.native")
+    importlib.import_module("benchmarks.shared.native")
     codecs = arguments.codecs or list(job.CODECS)
     if not set(codecs) <= set(job.CODECS):
         parser.error(f"codecs: expected some of {list(job.CODECS)}, got {codecs}")

@@ -78,10 +78,10 @@ def test_a_processor_gets_only_a_target_whose_features_it_has(monkeypatch):
 
 
 def test_every_benchmark_refuses_portable_kernels(build):
-    done = run_python(["-c", "import timing"], ROOT / "benchmarks", DQLAB_PORTABLE_KERNELS=str(build[0]))
+    done = run_python(["-c", "import shared.timing"], ROOT / "benchmarks", DQLAB_PORTABLE_KERNELS=str(build[0]))
     assert "must not use the portable kernels" in done.stderr
-    for path in [*ROOT.glob("benchmarks/bench_*.py"), ROOT / "benchmarks" / "training_race.py"]:
-        assert re.search(r"^(import|from) (native|timing)\b", path.read_text(encoding="utf8"), re.M), path.name
+    for path in [*ROOT.glob("benchmarks/**/bench_*.py"), ROOT / "benchmarks" / "training_race.py"]:
+        assert re.search(r"^(import|from) shared\.(native|timing)\b", path.read_text(encoding="utf8"), re.M), path.name
 
 
 @pytest.mark.parametrize(

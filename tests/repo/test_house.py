@@ -222,7 +222,8 @@ def test_the_modules_exempt_from_types_exist():
     modules = {
         ".".join(path.with_suffix("").parts).removesuffix(".__init__") for path in files if path.parts[0] == "dqlab"
     }
-    scripts = {path.stem for path in files if path.parts[0] != "dqlab"}
+    scripts = {path.stem for path in files if path.parts[0] == "book"}
+    scripts |= {".".join(path.with_suffix("").parts[1:]) for path in files if path.parts[0] == "benchmarks"}
     assert set(unchecked) - modules - scripts == set()
 
 

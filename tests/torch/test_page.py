@@ -10,7 +10,7 @@ from tests.conftest import ROOT
 
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(ROOT / "benchmarks")
-    results = importlib.import_module("race_results")
+    results = importlib.import_module("hook.race_results")
     page = importlib.import_module("race_page")
 
 RUNS = results.read_runs()

@@ -1,7 +1,7 @@
 """The networks with values and gradients by JAX (optional extra), in float32, behind the same verbs.
 
 Algorithms stay compiled: where they need a gradient they go back to Python for the call of JAX. Our own kernels are the default
-since they are cheaper: ``benchmarks/bench_lenet.py`` compares.
+since they are cheaper: ``benchmarks/micro/bench_lenet.py`` compares.
 """
 
 import functools

@@ -5,9 +5,9 @@ minimiser at every step. The NumPy loop (numpy_loops.py) does no more than that.
 """
 
 import numpy as np
-import numpy_loops
 from joblib import Parallel, delayed
-from timing import report, side_by_side
+from shared.timing import report, side_by_side
+from speed import numpy_loops
 
 import dqlab as dq
 
@@ -55,7 +55,7 @@ def main():
         p, q = dq.problems.random_spectrum(10.0, dq.stream(0, "benchmark"), n=n), dq.quantizers.UniformScalar(LEVELS, n)
         call = {"run": lambda p=p, q=q: dq.algorithms.dq_gd(p, q, steps=500, ranges=np.ones(500), record=())}
         times.append(side_by_side(call, rounds=7)["run"][1])
-    from timing import slope
+    from shared.timing import slope
 
     print(
         f"DQ-GD, cost of an iteration grows as n**{slope(sizes, times):.2f} from n = 50 to 800 (a product with a matrix: n**2)"

@@ -5,7 +5,7 @@ The scalar quantizer is UniformScalar with 16 levels, ``quantize``: check, encod
 """
 
 import numpy as np
-from timing import side_by_side, slope
+from shared.timing import side_by_side, slope
 
 import dqlab as dq
 

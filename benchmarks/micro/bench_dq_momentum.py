@@ -4,11 +4,11 @@ The same conditions as for DQ-GD (bench_dq_gd.py), and the same promise.
 """
 
 import numpy as np
-from bench_dq_gd import LEVELS, STEPS, N
-from numpy_loops import dq_agd, dq_hb
-from timing import report, side_by_side
+from shared.timing import report, side_by_side
+from speed.numpy_loops import dq_agd, dq_hb
 
 import dqlab as dq
+from micro.bench_dq_gd import LEVELS, STEPS, N
 
 
 def main():

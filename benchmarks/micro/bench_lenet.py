@@ -1,13 +1,13 @@
 """LeNet with batch normalisation: stochastic gradients by our kernels and by JAX, and an epoch of quantized training.
 
-python -m benchmarks.bench_lenet              a batch of 16, one thread; then an epoch: 5,000 digits, 4 workers, 78 steps
+python -m benchmarks.micro.bench_lenet              a batch of 16, one thread; then an epoch: 5,000 digits, 4 workers, 78 steps
 """
 
 import time
 
 import numpy as np
+from shared.timing import report, side_by_side
 from threadpoolctl import threadpool_limits
-from timing import report, side_by_side
 
 import dqlab as dq
 

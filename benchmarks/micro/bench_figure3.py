@@ -2,8 +2,8 @@
 
 import time
 
-import native  # noqa: F401
 import numpy as np
+import shared.native  # noqa: F401
 
 import dqlab as dq
 from dqlab.experiments import lin

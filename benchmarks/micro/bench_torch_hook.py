@@ -9,10 +9,10 @@ import time
 from functools import partial
 from typing import Any
 
-import native  # noqa: F401
 import numpy as np
+import shared.native  # noqa: F401
 import torch
-from race_models import TASKS, compute_loss
+from hook.race_models import TASKS, compute_loss
 
 import dqlab as dq
 from dqlab._jit.cores import one_core

@@ -5,9 +5,10 @@ A turn is a few calls, of which the first does not count: it finds the caches as
 
 import time
 
-import native  # noqa: F401
 import numba
 import numpy as np
+
+import shared.native  # noqa: F401
 
 TURN = 4
 

@@ -6,8 +6,8 @@ networks grow from 500 nodes on.
 
 import time
 
-import native  # noqa: F401
 import numpy as np
+import shared.native  # noqa: F401
 from scipy.special import stdtrit
 
 import dqlab as dq

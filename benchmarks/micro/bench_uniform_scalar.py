@@ -6,7 +6,7 @@ two codes a byte (neighbours, which is the cheapest way there); and back.
 
 import numba
 import numpy as np
-from timing import report, side_by_side, slope
+from shared.timing import report, side_by_side, slope
 
 import dqlab as dq
 

@@ -7,7 +7,7 @@ The NumPy side makes the same draws, checked alike: for SimQ one search in the p
 import time
 
 import numpy as np
-from timing import report, side_by_side, slope
+from shared.timing import report, side_by_side, slope
 
 import dqlab as dq
 

@@ -8,7 +8,7 @@ import math
 
 import numba
 import numpy as np
-from timing import report, side_by_side, slope
+from shared.timing import report, side_by_side, slope
 
 import dqlab as dq
 from dqlab.quantizers.tower_ranges import spans

@@ -11,7 +11,7 @@ import sys
 
 import numba
 import numpy as np
-from timing import report, side_by_side, slope
+from shared.timing import report, side_by_side, slope
 
 import dqlab as dq
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pandas as pd
 
-PAGE = Path(__file__).parent.parent / "book" / "appendix" / "race"
+PAGE = Path(__file__).parents[2] / "book" / "appendix" / "race"
 UNLIMITED = 100_000  # Mbit/s
 CASE = ["model", "workers"]
 METHOD = [*CASE, "method"]

@@ -9,7 +9,7 @@ less than some 0.3 to 0.45 ns on one thread: the draws and the memory.
 
 import numba
 import numpy as np
-from timing import report, side_by_side, slope
+from shared.timing import report, side_by_side, slope
 
 import dqlab as dq
 

@@ -7,9 +7,9 @@ the experiments of Reisizadeh et al.; NumPy multiplies by the matrix without its
 import warnings
 
 import numpy as np
-import numpy_loops
+from shared.timing import report, side_by_side
+from speed import numpy_loops
 from threadpoolctl import threadpool_limits
-from timing import report, side_by_side
 
 import dqlab as dq
 

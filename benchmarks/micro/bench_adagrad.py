@@ -9,8 +9,8 @@ import time
 
 import numpy as np
 import scipy.sparse as sp
-from numpy_adagrad import qrda
-from timing import report, side_by_side
+from shared.timing import report, side_by_side
+from speed.numpy_adagrad import qrda
 
 import dqlab as dq
 

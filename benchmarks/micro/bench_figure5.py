@@ -1,15 +1,15 @@
 """Time to a figure: stochastic gradients of a network by our kernels, NumPy and JAX, and a panel of Figure 5 of Reisizadeh et al.
 
-python -m benchmarks.bench_figure5              gradients, 50 nodes x 50 samples of 1024-30-20-20-25-10
-python -m benchmarks.bench_figure5 panel        then the left panel, five seeds
+python -m benchmarks.micro.bench_figure5              gradients, 50 nodes x 50 samples of 1024-30-20-20-25-10
+python -m benchmarks.micro.bench_figure5 panel        then the left panel, five seeds
 """
 
 import time
 
 import numpy as np
 from scipy.special import expit, softmax
+from shared.timing import report, side_by_side
 from threadpoolctl import threadpool_limits
-from timing import report, side_by_side
 
 import dqlab as dq
 from dqlab.experiments import reisizadeh

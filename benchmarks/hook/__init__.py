@@ -1,0 +1,1 @@
+"""The models and the stored results of `training_race.py`."""

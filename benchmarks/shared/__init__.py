@@ -1,0 +1,1 @@
+"""Timing, threads and slow links, for all benchmarks."""
