@@ -1,9 +1,10 @@
 """QSGD with buckets against NumPy, and against the general path of `Blockwise`.
 
-`python benchmarks/bench_blockwise.py` writes `book/appendix/speed/buckets.csv`: ratios of process time in one
-interleaved run, on one thread.
+`python benchmarks/bench_blockwise.py` prints ratios of process time in one interleaved run, on one thread.
+With `--store` it writes them to `book/appendix/speed/buckets.csv`.
 """
 
+import argparse
 import itertools
 import time
 from collections.abc import Callable
@@ -74,9 +75,16 @@ def measure(bucket: int, dtype: str) -> list[str]:
 
 
 def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--store", action="store_true", help="replace the page's table")
+    arguments = parser.parse_args()
     numba.set_num_threads(1)
     header = ["Bucket", "vNMSE", "Send: NumPy", "Send: general", "Receive: NumPy", "Receive: general"]
-    write("buckets", header, [measure(*case) for case in itertools.product((128, 512), ("float32", "float64"))])
+    rows = [measure(*case) for case in itertools.product((128, 512), ("float32", "float64"))]
+    if arguments.store:
+        write("buckets", header, rows)
+    else:
+        print(header, *rows, sep="\n")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 """What a fresh process costs beyond NumPy: importing dqlab, reading results, and the first call of an algorithm with a warm cache.
 
 The first call loads numba's own library, and SciPy's linear algebra with it, even where its kernel was kept.
+With `--store` it writes the medians to `book/appendix/speed/start-up.csv`.
 """
 
 import subprocess
@@ -8,6 +9,7 @@ import sys
 
 import numpy as np
 import shared.native  # noqa: F401
+from speed_page import shown, write
 
 IMPORT = """
 import time, numpy
@@ -36,6 +38,7 @@ def seconds(code, rounds):
 
 
 def main():
+    rows = []
     for what, code, promised in [
         ("import dqlab beyond NumPy", IMPORT, 0.1),
         ("import what reads results", READ, 0.5),
@@ -43,6 +46,9 @@ def main():
     ]:
         median, best = seconds(code, 7)
         print(f"{what}: {median:.2f} s by the median, {best:.2f} s at best (promised: under {promised} s)")
+        rows.append([what, shown(median)])
+    if "--store" in sys.argv:
+        write("start-up", ["Step", "Seconds"], rows)
 
 
 if __name__ == "__main__":

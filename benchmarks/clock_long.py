@@ -13,6 +13,8 @@ from long_run.results import FOLDER, SEEDS, STEPS, WORKERS, Row, Run, read_runs
 from long_run.running import load_characters
 from shared import race_machine, slow_links
 
+from dqlab.experiments._origins import record_origin
+
 MEGABITS = 100
 ROWS = {"Rounds, defaults": Row("scratch", "Rounds, defaults", 0), "plain DDP": Row("scratch", "exact", 0)}
 
@@ -38,6 +40,7 @@ def main() -> None:
         lines.append([name, round(outcome.seconds), f"{outcome.bytes / 1e6:.1f}", *(f"{one:.3f}" for one in losses)])
     columns = ["Method", "Seconds", "MB on the link", "Loss", "Simulated loss"]
     pd.DataFrame(lines, columns=columns).to_csv(FOLDER / "clocked.csv", index=False)
+    record_origin(FOLDER / "clocked.csv", "benchmarks/clock_long.py")
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@
 import csv
 import importlib.util
 import platform
+import sys
 import warnings
 from collections.abc import Callable
 from functools import partial
@@ -23,6 +24,7 @@ from threadpoolctl import threadpool_limits
 import dqlab as dq
 from dqlab._jit._arrays import aligned
 from dqlab._jit.simd import REGISTER
+from dqlab.experiments._origins import record_origin
 
 
 def installed(name: str) -> Any:
@@ -203,17 +205,13 @@ def write(name: str, head: list[str], rows: list[list[str]]) -> None:
     PAGE.mkdir(exist_ok=True)
     with (PAGE / f"{name}.csv").open("w", encoding="utf8", newline="") as file:
         csv.writer(file, lineterminator="\n").writerows([head, *rows])
+    record_origin(PAGE / f"{name}.csv", f"benchmarks/{Path(sys.argv[0]).name}")
     print(name, *rows, sep="\n  ", flush=True)
-
-
-def processor() -> str:
-    """The processor's name, where the system says it."""
-    lines = Path("/proc/cpuinfo").read_text().splitlines() if Path("/proc/cpuinfo").exists() else []
-    return next((line.partition(": ")[2] for line in lines if line.startswith("model name")), platform.processor())
 
 
 def main() -> None:
     warnings.filterwarnings("ignore", message="quantizer: ")
+    warnings.filterwarnings("ignore", message=".*make the same random draw")
     u = dq.stream(0, "benchmark").uniform(-1, 1, DIM).astype(np.float32)
     for threads, name in ((1, "one"), (2, "two")):
         if threads <= CORES:
@@ -228,11 +226,7 @@ def main() -> None:
     write("runs", ["Run", "NumPy loop"], running())
     versions = [["Python", platform.python_version()], ["NumPy", np.__version__], ["numba", numba.__version__]]
     versions += [["PyTorch", torch.__version__]] if torch else []
-    write(
-        "machine",
-        ["Machine", processor()],
-        [["Cores", str(CORES)], ["Vector registers", f"{REGISTER} bytes"], *versions],
-    )
+    write("machine", ["Setting", "Value"], [["Vector registers", f"{REGISTER} bytes"], *versions])
 
 
 if __name__ == "__main__":

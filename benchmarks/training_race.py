@@ -29,6 +29,7 @@ from shared import race_machine, slow_links
 from torch.distributed.algorithms.ddp_comm_hooks import default_hooks, powerSGD_hook
 
 import dqlab as dq
+from dqlab.experiments._origins import describe_processor, record_origin
 
 STEPS, MOST_STEPS, EVERY = 200, 400, 20
 TURNS, TIMED = 5, 6  # methods take turns at so many timed steps, so that a busy moment meets them all alike
@@ -214,7 +215,7 @@ def time_entries(name: str) -> list[Row]:
                 row |= time_turn(training, link)
             wall, busy, own = map(average_over_workers, race_machine.read_clocks() - before)
             row["other_load"] = round((busy - workers * own) / wall, 2)  # in cores; sampled, so it can be below 0
-            rows.append(row | {"processor": race_machine.describe_processor(), "torch": str(torch.__version__)})
+            rows.append(row | {"processor": describe_processor(), "torch": str(torch.__version__)})
     return rows
 
 
@@ -258,8 +259,11 @@ def main(arguments: list[str]) -> None:
     PAGE.mkdir(exist_ok=True)
     for job in [job for job in files if job in arguments] or files:
         counts = [2] if job == "tune" else list(LINKS)
-        for name in [name for name in TASKS if name in arguments] or TASKS:
+        names = [name for name in TASKS if name in arguments] or list(TASKS)
+        for name in names:
             store(files[job], name, pd.concat([launch(job, name, workers) for workers in counts]))
+        if job != "train":
+            record_origin(PAGE / files[job], "benchmarks/training_race.py", whole=len(names) == len(TASKS))
     race_page.write_page()
 
 

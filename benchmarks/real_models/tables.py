@@ -5,6 +5,8 @@ from pathlib import Path
 
 import pandas as pd
 
+from dqlab.experiments._origins import record_origin
+
 FOLDER = Path(__file__).resolve().parents[2] / "book" / "appendix" / "real-models"
 Row = Mapping[str, str | float]
 
@@ -28,7 +30,10 @@ def measure_once(name: str, key: Row, measure: Callable[[], Row]) -> pd.Series:
             return stored
     row = {**key, **measure()}
     print(*row.values(), sep=", ", flush=True)
-    write_table(name, pd.DataFrame([*read_table(name).to_dict("records"), row]))
+    earlier = read_table(name).to_dict("records")
+    write_table(name, pd.DataFrame([*earlier, row]))
+    if "encode_ns" in row:  # the other table has no timings
+        record_origin(FOLDER / f"{name}.csv", "python -m benchmarks.real_models", whole=not earlier)
     return pd.Series(row)
 
 

@@ -1,20 +1,10 @@
 """What `training_race.py` records about the Linux machine that it is timed on."""
 
 import os
-import platform
 import time
 from pathlib import Path
 
 import numpy as np
-
-
-def describe_processor() -> str:
-    """The name, and the numbers that identify a processor whose name a virtual machine has shortened."""
-    lines = [line.partition(":") for line in Path("/proc/cpuinfo").read_text().splitlines()]
-    fields = {key.strip(): value.strip() for key, _, value in lines}
-    name = fields.get("model name", platform.machine())
-    numbers = [f"{key} {fields[key]}" for key in ("cpu family", "model") if key in fields]
-    return ", ".join([name, *numbers, f"{os.cpu_count()} cores"])
 
 
 def read_clocks() -> np.ndarray:

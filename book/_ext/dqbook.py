@@ -23,6 +23,7 @@ import joblib
 import launch
 import ledger
 import nbformat
+import origins
 import pairs
 import plain_code
 import presentation
@@ -148,6 +149,7 @@ def setup(app):
     findable.setup(app)
     icons.setup(app)
     house.setup(app)
+    origins.setup(app)
     pairs.setup(app)
     plain_code.setup(app)
     front.setup(app)

@@ -37,4 +37,4 @@ def test_the_advice_for_scarce_time():
 def test_the_advice_for_more_bits(name):
     row = pd.read_csv(plot.PAGE / "error-convnet.csv", index_col="Quantizer").loc[name]
     assert row.vNMSE < POINTS.vNMSE.min()
-    assert row.Send + row.Receive == pytest.approx(POINTS.Time["MXFP4"], rel=0.15)
+    assert row.Send + row.Receive <= POINTS.Time["MXFP4"]

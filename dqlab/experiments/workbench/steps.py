@@ -14,6 +14,7 @@ import numpy as np
 
 from ...quantizers import LowPrecision, ScaledSign, TernGrad, receive, send
 from ...torch import hook
+from .._origins import record_origin
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -177,3 +178,4 @@ def measure(widths: Sequence[int] = (300, 1000), workers: Sequence[int] = (2, 4)
 
 if __name__ == "__main__":
     measure().round(6).to_csv(PATH, index=False)
+    record_origin(PATH, "python -m dqlab.experiments.workbench.steps")
