@@ -20,6 +20,7 @@ sys.path.insert(0, str(ROOT / "book" / "_ext"))
 os.environ["DQLAB_OFFLINE"] = "1"  # notebooks and other subprocesses inherit it
 
 passed, not_passed, graders, seconds = set(), {}, [], Counter()
+usual_seconds = Counter()  # without exhaustive tests, as CI runs a file
 
 
 def find_chromium():
@@ -83,6 +84,8 @@ def pytest_runtest_logreport(report):
         return
     test = report.nodeid.split("[")[0]
     seconds[test.split("::")[0]] += report.duration
+    if "exhaustive" not in report.keywords:
+        usual_seconds[test.split("::")[0]] += report.duration
     if report.skipped or report.failed or hasattr(report, "wasxfail"):
         not_passed[test] = report.outcome
     elif report.when == "call":
@@ -109,7 +112,7 @@ def pytest_sessionfinish(session):
 
 def pytest_terminal_summary(terminalreporter, config):
     if config.getoption("store_durations", False) and not hasattr(config, "workerinput"):
-        store_durations(seconds, ROOT)
+        store_durations(usual_seconds, ROOT)
     if graders:
         terminalreporter.section("graders against known submissions")
         for line in sorted(graders):
