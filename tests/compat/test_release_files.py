@@ -21,7 +21,8 @@ from tests.support.release_files.results import describe, run_command
 STORED = Path(__file__).parent / "stored"
 RELEASES = sorted(STORED.glob("release-*"))
 PARTS = {"runs", "comparison", "timed", "distortion", "compressed", "hook", "grades", "gradebook", "leaderboard"}
-SINCE_0_6 = {"checkpoints", "chapter"}
+SINCE_0_7 = {"participants"}
+SINCE_0_6 = SINCE_0_7 | {"checkpoints", "chapter"}
 SINCE_0_5 = SINCE_0_6 | {"metrics", "update", "rounds", "reader"}  # tests/browser/test_work.py opens the last
 SINCE_0_4 = SINCE_0_5 | {"metric", "marking"}
 PARTS |= SINCE_0_4
@@ -30,6 +31,7 @@ ABSENT = {
     "release-0.3": SINCE_0_4,
     "release-0.4": SINCE_0_5,
     "release-0.5": SINCE_0_6,
+    "release-0.6": SINCE_0_7,
 }
 
 
@@ -79,6 +81,14 @@ def test_the_current_release_is_stored():
 def test_a_run_has_its_class_and_all_fields(folder, kind):
     run, expected = dq.algorithms.Run.open(folder / f"{kind}.npz"), read_expected(folder)[kind]
     assert type(run) is getattr(dq.algorithms, kind)
+    np.testing.assert_equal({name: describe(getattr(run, name)) for name in expected}, expected)
+
+
+@for_every("participants")
+def test_a_run_with_idle_workers_has_an_entry_for_every_worker(folder):
+    run, expected = dq.algorithms.Run.open(folder / "Run.npz"), read_expected(folder)["Run"]
+    with np.load(folder / "Run.npz") as stored:
+        assert 0 < stored["inputs.cells"].size < run.inputs.size
     np.testing.assert_equal({name: describe(getattr(run, name)) for name in expected}, expected)
 
 

@@ -13,6 +13,7 @@ from . import chapter, checkpoints, course, hook, marking, reader, results, roun
 
 WRITERS = {
     "runs": results.write_runs,
+    "participants": results.write_participants,
     "comparison": results.write_comparison,
     "timed": results.write_timed,
     "metric": results.write_metric,

@@ -85,6 +85,17 @@ def write_runs(folder: Path) -> None:
         algorithms.gossip(X[:4], dq.networks.laplacian_weights(dq.networks.ring(4)), steps=5, record=[2]),
         algorithms.cmd_adagrad(logistic, steps=5, batch=2, stepsize=0.1, penalty=0.05, select=None, record=[2]),
     ]
+    save_runs(folder, runs)
+
+
+def write_participants(folder: Path) -> None:
+    """A run with idle workers, whose file has entries only for those that took part."""
+    problem = dq.problems.DecentralisedQuadratics.planted(dq.stream(0, "problem"), nodes=6, dim=4)
+    run = dq.run("EF21", problem, dq.quantizers.TopK(k=1, dim=4), steps=5, stepsize=0.01, participants=2)
+    save_runs(folder, [run])
+
+
+def save_runs(folder: Path, runs: list[Any]) -> None:
     expected = {}
     for run in runs:
         run.save(folder / type(run).__name__)
