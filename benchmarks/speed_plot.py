@@ -14,7 +14,8 @@ RIGHT = (7, -4, "left")
 LEFT = (-7, -4, "right")
 LABELS = {
     "UniformScalar": (-6, 8, "left"),
-    "Blockwise QSGD": (-8, -17, "left"),
+    "CoordinateUniform": (-8, -17, "left"),
+    "Eden": (0, 8, "center"),
     "Voronoi of E8": LEFT,
     "MXFP4": LEFT,
     "NVFP4": (-7, -8, "right"),
