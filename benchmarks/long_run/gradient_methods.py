@@ -55,22 +55,18 @@ class PowerSGD(Exact):
 class TopK(Exact):
     """Gathered float32 entries with error feedback, as many as fit into PowerSGD's traffic."""
 
-    def __init__(self, shapes: Shapes, per_tensor: bool, workers: int) -> None:
+    def __init__(self, shapes: Shapes, workers: int) -> None:
         self.rows = workers
-        groups = [[shape] for shape in shapes] if per_tensor else [shapes]
-        self.sizes: Shapes = [(sum(rows * columns for rows, columns in group),) for group in groups]
-        allowed = [32 * RANK * sum(map(sum, group)) * 2 / workers for group in groups]
-        self.quantizers = [fit_top_k(size, bits) for (size,), bits in zip(self.sizes, allowed)]
-        self.errors = np.zeros((workers, np.sum(self.sizes)), np.float32)
+        size = sum(rows * columns for rows, columns in shapes)
+        self.quantizer = fit_top_k(size, 32 * RANK * sum(map(sum, shapes)) * 2 / workers)
+        self.errors = np.zeros((workers, size), np.float32)
 
     def combine(self, gradients: np.ndarray) -> np.ndarray:
         self.errors += gradients
         for errors, received in zip(self.errors, gradients):
-            parts = zip(self.quantizers, split_vector(errors, self.sizes), split_vector(received, self.sizes))
-            for quantizer, u, out in parts:
-                message = dq.quantizers.send(quantizer, u)
-                dq.quantizers.receive(quantizer, message, np.float32(1), out=out)
-                self.bytes += (1 - 1 / self.rows) * len(message.to_bytes())
+            message = dq.quantizers.send(self.quantizer, errors)
+            dq.quantizers.receive(self.quantizer, message, np.float32(1), out=received)
+            self.bytes += (1 - 1 / self.rows) * len(message.to_bytes())
         self.errors -= gradients
         return gradients.mean(axis=0)
 

@@ -28,7 +28,6 @@ class Setting(NamedTuple):
     share_moments: bool = False  # as in Rounds; their bytes come out of the budget
     muon: float | None = None  # Muon's momentum, if it trains the hidden matrices
     boost: float = 1.0  # of SparseLoCo's density in small tensors
-    per_tensor: bool = False  # for top-k
     beta: float = 0.9  # AdamW's momentum
     decay: float = 0.1  # AdamW's weight decay
     smoothing: float = 1.0  # of the trivial model

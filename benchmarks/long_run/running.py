@@ -52,7 +52,7 @@ def train(task: Task, batches: np.ndarray, run: Run) -> tuple[np.ndarray, float]
     if method == "PowerSGD":
         rule = gradient_methods.PowerSGD(task.shapes, run.seed, is_warm="no warm start" not in variant)
     elif method == "top-k":
-        rule = gradient_methods.TopK(task.shapes, setting.per_tensor, 16 if variant == "16 workers" else WORKERS)
+        rule = gradient_methods.TopK(task.shapes, 16 if variant == "16 workers" else WORKERS)
     elif method == "larger batch":
         steps = setting.rounds
     elif method != "exact":
