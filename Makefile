@@ -150,10 +150,10 @@ lab: $(LAB) ## open your own copies of the chapters and assignments, in notebook
 	@$(BIN)/jupyter lab notebooks
 
 # The scripts in benchmarks/micro run as modules.
-BENCHED = $(wildcard $(foreach name,$(or $(ONLY),*),benchmarks/bench_$(name).py benchmarks/micro/bench_$(name).py))
+benches = $(wildcard benchmarks/bench_$(1).py benchmarks/micro/bench_$(1).py)
+BENCHED = $(foreach name,$(or $(ONLY),*),$(or $(call benches,$(name)),$(error No benchmark is called $(name); see benchmarks/README.md)))
 
 bench: $(TEST) ## run the benchmarks, which change no stored table (ONLY="ratq simq": some of them)
-	@test -n "$(BENCHED)" || { echo "No benchmark is called $(ONLY). See benchmarks/README.md."; exit 2; }
 	@failed=; for file in $(BENCHED); do \
 		case $$file in */micro/*) script="-m benchmarks.micro.$$(basename $$file .py)";; *) script=$$file;; esac; \
 		echo "== $$file"; DQLAB_PORTABLE_KERNELS= $(BIN)/python $$script || failed="$$failed $$file"; \

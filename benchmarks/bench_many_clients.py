@@ -9,9 +9,11 @@ import time
 import tracemalloc
 from collections.abc import Callable
 
+import shared.one_thread
+
+# isort: split
 import numpy as np
-import shared.native
-import shared.one_thread  # noqa: F401
+import shared.native  # noqa: F401
 
 import dqlab as dq
 

@@ -4,6 +4,7 @@ The first call loads numba's own library, and SciPy's linear algebra with it, ev
 With `--store` it writes the medians to `book/appendix/speed/start-up.csv`.
 """
 
+import argparse
 import subprocess
 import sys
 
@@ -38,6 +39,9 @@ def seconds(code, rounds):
 
 
 def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--store", action="store_true", help="replace the page's table")
+    arguments = parser.parse_args()
     rows = []
     for what, code, promised in [
         ("import dqlab beyond NumPy", IMPORT, 0.1),
@@ -47,7 +51,7 @@ def main():
         median, best = seconds(code, 7)
         print(f"{what}: {median:.2f} s by the median, {best:.2f} s at best (promised: under {promised} s)")
         rows.append([what, shown(median)])
-    if "--store" in sys.argv:
+    if arguments.store:
         write("start-up", ["Step", "Seconds"], rows)
 
 

@@ -1,5 +1,6 @@
 """Clock whole runs of the long run's transformer on four real ranks at 100 Mbit/s. Needs root, and an idle Linux."""
 
+import argparse
 import functools
 
 import shared.one_thread
@@ -27,6 +28,7 @@ def train_on_slow_link(run: Run) -> Outcome:
 
 
 def main() -> None:
+    argparse.ArgumentParser(description=__doc__).parse_args()
     task = load_characters()
     lines = []
     for name, row in ROWS.items():

@@ -4,6 +4,7 @@
 entropy coder needs `pip install constriction`.
 """
 
+import argparse
 from functools import partial
 from typing import Any
 
@@ -75,6 +76,7 @@ def compare_with_coder(constriction: Any, u: np.ndarray, bits: int) -> list[str]
 
 
 def main() -> None:
+    argparse.ArgumentParser(description=__doc__).parse_args()
     numba.set_num_threads(1)
     gaussian = dq.stream(0, "benchmark").standard_normal(DIM, np.float32)
     head = ["Quantizer", "Bits", "vNMSE", "Send", "Receive", "Biased"]

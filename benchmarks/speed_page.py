@@ -1,8 +1,9 @@
 """The tables of the page *Speed*: how many times as long others take as dqlab, everything in one run on one machine.
 
-`python benchmarks/speed_page.py` writes them to `book/appendix/speed`. Candidates take turns, so that a busy moment meets them all alike. PyTorch and `fht-cpu` (`pip install fht-cpu`) fill their columns if they are here.
+`python benchmarks/speed_page.py` writes them to `book/appendix/speed`. Candidates take turns, so that a busy moment meets them all alike. PyTorch fills its columns if it is here, and `fht-cpu` (`pip install fht-cpu`) its table.
 """
 
+import argparse
 import csv
 import importlib.util
 import platform
@@ -145,9 +146,8 @@ def beside_kernel(reading: bool, u: np.ndarray, threads: int, rounds: int) -> st
 def transforming(u: np.ndarray, threads: int, rounds: int) -> str:
     """The Walsh-Hadamard transform; both get arrays that begin a line of the cache."""
     calls: Calls = {"dqlab": partial(dq.quantizers.walsh_hadamard, aligned(u))}
-    if fht_cpu:
-        calls["fht-cpu"] = partial(normalised, aligned(u))
-    return ratios(calls, threads, rounds).get("fht-cpu", "")
+    calls["fht-cpu"] = partial(normalised, aligned(u))
+    return ratios(calls, threads, rounds)["fht-cpu"]
 
 
 def round_trip(u: np.ndarray, threads: int, rounds: int) -> str:
@@ -210,6 +210,7 @@ def write(name: str, head: list[str], rows: list[list[str]]) -> None:
 
 
 def main() -> None:
+    argparse.ArgumentParser(description=__doc__).parse_args()
     warnings.filterwarnings("ignore", message="quantizer: ")
     warnings.filterwarnings("ignore", message=".*make the same random draw")
     u = dq.stream(0, "benchmark").uniform(-1, 1, DIM).astype(np.float32)
@@ -219,7 +220,8 @@ def main() -> None:
             write(f"receive-{name}", ["Quantizer", "NumPy", "fused kernel"], receiving(u, threads))
     write("send-lengths", *by_length(partial(beside_kernel, False)))
     write("receive-lengths", *by_length(partial(beside_kernel, True)))
-    write("transform", *by_length(transforming))
+    if fht_cpu:
+        write("transform", *by_length(transforming))
     write("ratq", *by_length(round_trip))
     for name, rows in short_vectors().items():
         write(f"short-{name}", ["Coordinates", *map(str, every_quantizer.DIMS)], rows)

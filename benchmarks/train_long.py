@@ -1,5 +1,6 @@
 """Make the runs of long_run/plan.txt that the table lacks. Start it once per core; it resumes where it was stopped."""
 
+import argparse
 import hashlib
 
 import shared.one_thread  # noqa: F401
@@ -29,6 +30,7 @@ def make_next_run() -> bool:
 
 
 def main() -> None:
+    argparse.ArgumentParser(description=__doc__).parse_args()
     torch.set_flush_denormal(True)
     while make_next_run():
         pass

@@ -262,8 +262,9 @@ def main(arguments: list[str]) -> None:
         names = [name for name in TASKS if name in arguments] or list(TASKS)
         for name in names:
             store(files[job], name, pd.concat([launch(job, name, workers) for workers in counts]))
-        if job != "train":
-            record_origin(PAGE / files[job], "benchmarks/training_race.py", whole=len(names) == len(TASKS))
+            if job != "train":
+                is_whole = name == names[-1] and len(names) == len(TASKS)
+                record_origin(PAGE / files[job], "benchmarks/training_race.py", whole=is_whole)
     race_page.write_page()
 
 

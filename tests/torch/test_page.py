@@ -6,6 +6,7 @@ import importlib
 import numpy as np
 import pytest
 
+from dqlab.experiments._origins import read_origins
 from tests.conftest import ROOT
 
 with pytest.MonkeyPatch.context() as patch:
@@ -56,7 +57,7 @@ def test_every_rank_ran_on_five_seeds_and_was_timed_on_an_idle_machine():
         assert set(case.setting) == {f"rank={rank}" for rank in ranks}
     assert RUNS.other_load.max() < 0.1
     (processor,) = set(RUNS.processor)
-    assert processor.split(",")[0] in TEXT
+    assert [one.processor for one in read_origins(results.PAGE) if one.table == "step-times.csv"] == [processor]
 
 
 def test_the_tables_and_the_plots_descriptions_are_those_of_the_stored_runs():
