@@ -10,7 +10,10 @@ Both write to the accounts of the `ledger`. After each step `bookkeeping` adds t
 paid for, and has the iterate recorded (`traces`). Bits, rounds and seconds (`timing`) are read from the ledger alone.
 
 The results are in `run`, `averaged`, `decentralised_run` and `sparse_run`. `averaged`, `decentralised` and `sparse_setting`
-check the arguments of Parts II, III and IV.
+check the arguments of Parts II, III and IV, and `graph_runs` runs any method on a graph. Every result is `recorded`: it is
+saved, and plots its `histories`. `worker_tables` holds those with an entry per worker.
+
+`diagnosis` names mistakes in users' methods. `replay` and `graph_checks` find values that were used but never sent.
 """
 
 from ..._aliases import import_moved
