@@ -229,14 +229,16 @@ document.addEventListener("DOMContentLoaded", () => {
   const findSection = link => document.getElementById(decodeURIComponent(link.hash.slice(1)));
   const links = [...document.querySelectorAll(".bd-sidebar-secondary .toc-entry > a")].filter(findSection);
   if (!links.length) return;
+  const sections = new Map(links.map(link => [link, findSection(link)]));
+  const entries = new Map(links.map(link => [link, link.parentElement]));
   let current;
 
   function findCurrent() {
     // The last sections may be too short to reach the reading line.
     const isAtEnd = scrollY > 0 && scrollY + innerHeight >= document.documentElement.scrollHeight - 1;
     const line = isAtEnd ? innerHeight : innerHeight * READING_LINE;
-    const measureTop = link => findSection(link).getBoundingClientRect().top;
-    const unfolded = links.filter(link => !findSection(link).closest("details:not([open])"));
+    const measureTop = link => sections.get(link).getBoundingClientRect().top;
+    const unfolded = links.filter(link => !sections.get(link).closest("details:not([open])"));
     const begun = unfolded.filter(link => measureTop(link) < line);
     // After a link to a short section, the next one may have begun too.
     const linked = begun.find(link => link.hash === location.hash && measureTop(link) >= 0);
@@ -246,9 +248,9 @@ document.addEventListener("DOMContentLoaded", () => {
   function mark() {
     const previous = current;
     current = findCurrent();
-    for (const link of links) {
+    for (const [link, entry] of entries) {
       link.classList.toggle("active", link === current);
-      link.parentElement.classList.toggle("active", link.parentElement.contains(current ?? null));
+      entry.classList.toggle("active", entry.contains(current ?? null));
       if (link === current) link.setAttribute("aria-current", "true");
       else link.removeAttribute("aria-current");
     }

@@ -141,7 +141,7 @@ class Visitor:
         page = context.new_page()
         page.path, page.look, page.problems, page.loaded = path, None, [], {}
         page.on("console", lambda m: m.type == "error" and page.problems.append(f"console: {m.text} {m.location}"))
-        page.on("pageerror", lambda error: page.problems.append(f"script error: {error}"))
+        page.on("pageerror", lambda error: page.problems.append(f"script error: {error.stack}"))
         page.on("response", lambda r: self.note(page, r))
         page.route("**/*", lambda route: self.let_through(page, route))
         if not typeset:
