@@ -204,6 +204,7 @@ document.addEventListener("DOMContentLoaded", () => {
 // Scroll a sidebar until it shows a link. Not scrollIntoView, which may scroll the page too.
 function dqReveal(link) {
   const sidebar = link.closest(".bd-sidebar-primary, .bd-sidebar-secondary");
+  if (!sidebar) return;
   const entry = link.getBoundingClientRect();
   const box = sidebar.getBoundingClientRect();
   const sticky = sidebar.querySelector(".search-button-field")?.parentElement; // it covers the links that scroll under it
