@@ -78,6 +78,17 @@ def with_other_outputs(app, env, added, changed, removed):
     return [name for name, outputs in before.items() if outputs and outputs != str(find(Path(env.doc2path(name))))]
 
 
+def list_restyled_pages(app, env):
+    """All pages if a script or style sheet has changed: Sphinx copies those only when it writes a page."""
+    places = [Path(app.confdir, place) for place in app.config.html_static_path]
+    files = sorted(file for place in places for file in (place, *place.rglob("*")) if file.is_file())
+    before = getattr(env, "dqbook_static", None)
+    env.dqbook_static = zlib.crc32(b"".join(file.read_bytes() for file in files))
+    if env.dqbook_static == before:
+        return []
+    return sorted(env.found_docs)
+
+
 def add_slides(app, config):
     """Decks are made of all chapters: a draft has none."""
     if not config.dqbook_draft:
@@ -137,6 +148,7 @@ def setup(app):
     app.connect("env-before-read-docs", execute_missing)
     app.connect("source-read", put_outputs)
     app.connect("env-updated", write_in_parallel)
+    app.connect("env-updated", list_restyled_pages)
     app.connect("html-page-context", drop_thebe_files, priority=990)
     ledger.setup(app)
     api.setup(app)

@@ -205,6 +205,18 @@ def test_pages_are_written_again_for_another_branch(house, build, monkeypatch):
     assert build.digest() != first
 
 
+def test_pages_are_written_again_when_only_a_script_has_changed(tmp_path):
+    script = tmp_path / "static" / "runnable" / "lab.js"
+    script.parent.mkdir(parents=True)
+    script.write_text("one")
+    app = SimpleNamespace(confdir=tmp_path, config=SimpleNamespace(html_static_path=["static"]))
+    env = SimpleNamespace(found_docs={"intro", "chapter"})
+    dqbook.list_restyled_pages(app, env)
+    assert dqbook.list_restyled_pages(app, env) == []
+    script.write_text("two")
+    assert dqbook.list_restyled_pages(app, env) == ["chapter", "intro"]
+
+
 def test_stamp_of_the_book_follows_its_sources_and_not_what_tools_leave(house, build):
     first = build.digest()
     for left in (
