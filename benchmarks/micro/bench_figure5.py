@@ -4,6 +4,7 @@ python -m benchmarks.micro.bench_figure5              gradients, 50 nodes x 50 s
 python -m benchmarks.micro.bench_figure5 panel        then the left panel, five seeds
 """
 
+import sys
 import time
 
 import numpy as np
@@ -101,4 +102,5 @@ def panel():
 
 if __name__ == "__main__":
     gradients()
-    panel()
+    if "panel" in sys.argv:
+        panel()
