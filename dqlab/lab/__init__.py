@@ -251,7 +251,7 @@ def _parallel(backend, jobs):
         except ValueError:
             raise ValueError(
                 "backend: 'dask' needs an active client. Make one before the sweep: "
-                "from dask.distributed import Client; client = Client()  # or Client('tcp://address-of-the-scheduler:8786')"
+                "from dask.distributed import Client; client = Client(dashboard_address=None)  # or Client('tcp://address-of-the-scheduler:8786')"
             ) from None
     return {"backend": backend, "n_jobs": -1 if jobs is None else jobs}
 
