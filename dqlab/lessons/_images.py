@@ -9,7 +9,9 @@ import sys
 from base64 import b64encode
 
 DRAWING = re.compile(r"<svg\b.*?</svg>", re.DOTALL)
-WITH_TRUST = "<style>.dq-trusted{display:block!important}.dq-untrusted{display:none}</style>"
+# VS Code's widgets set JupyterLab's background variable to white in the whole notebook, even in a dark theme.
+BACKGROUND = "--pst-color-background:var(--vscode-editor-background)"
+WITH_TRUST = f"<style>.dq-trusted{{display:block!important;{BACKGROUND}}}.dq-untrusted{{display:none}}</style>"
 
 
 def embed_drawings(page: str) -> str:
