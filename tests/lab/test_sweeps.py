@@ -517,6 +517,12 @@ def test_a_store_of_other_objects_is_refused(tmp_path):
         run({"x": {"a": (5,), "b": (2,)}})
 
 
+def test_files_of_file_managers_and_git_leave_a_folder_empty(tmp_path):
+    for name in (".DS_Store", "desktop.ini", ".gitkeep"):
+        (tmp_path / name).touch()
+    assert len(quiet(measure, {"n": [3]}, trials=1, seed=1, store=tmp_path).frame) == 1
+
+
 def test_damage_and_strange_folders_are_refused(tmp_path):
     run = functools.partial(quiet, measure, {"n": [3]}, trials=1, seed=1)
     (tmp_path / "thesis.tex").touch()

@@ -30,6 +30,7 @@ from .older import OlderCells
 from .reasons import Comparer, Tally, build_code_refusal, check_request, explain_code
 
 POLICIES = ("rerun", "keep", "refuse")
+_IGNORED = (TEMPORARY, ".DS_Store", "[Dd]esktop.ini", "Thumbs.db", ".gitkeep")  # a folder with only these is empty
 _NO_REQUEST = {"format": FORMAT, "parameters": [], "seed": 0, "trials": 1, "cells": [], "objects": {}, INDEX: []}
 
 
@@ -194,7 +195,7 @@ def open_cache(
     folder.mkdir(parents=True, exist_ok=True)
     with lock_folder(folder):
         # Listed before the manifest is looked for, because a sweep on another machine may be creating the store.
-        is_occupied = any(not entry.match(TEMPORARY) for entry in folder.iterdir())
+        is_occupied = any(not any(map(entry.match, _IGNORED)) for entry in folder.iterdir())
         if not (folder / MANIFEST).exists():
             if is_occupied:
                 raise ValueError(f"store: {folder} is not empty and is no sweep's store. Pass a new or an empty folder")
