@@ -37,9 +37,10 @@ def split(requirement):
 
 
 def declared(*extras):
-    """What the library needs on every platform, with these extras."""
+    """What the library needs on Linux, with these extras."""
     needs = [*PROJECT["dependencies"], *(r for extra in extras for r in EXTRAS[extra])]
-    return dict(split(r) for r in needs if ";" not in r)
+    applying = [r for r in needs if ";" not in r or Requirement(r).marker.evaluate({"sys_platform": "linux"})]
+    return dict(split(r.partition(";")[0]) for r in applying)
 
 
 def normal(name):

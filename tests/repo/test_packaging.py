@@ -114,7 +114,8 @@ def test_colab_keeps_its_packages():
 
     colab = dict(re.findall(r"([\w-]+)==(.+)", (ROOT / ".ci" / "colab.txt").read_text("utf8")))
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf8"))["project"]
-    needs = {need.name: need.specifier for need in map(Requirement, project["dependencies"]) if not need.marker}
+    declared = map(Requirement, project["dependencies"])
+    needs = {n.name: n.specifier for n in declared if not n.marker or n.marker.evaluate({"sys_platform": "linux"})}
     assert [name for name, version in colab.items() if not needs[name].contains(version)] == []
     assert not needs.keys() & {"ipykernel", "jupyter_client", "traitlets"}
     otter = next(need for need in project["optional-dependencies"]["grading"] if need.startswith("otter-grader"))
@@ -131,4 +132,5 @@ def test_intel_macs_get_a_numba_that_has_wheels(machine, allowed):
     mac = {"sys_platform": "darwin", "platform_machine": machine}
     needs = map(Requirement, tomllib.loads((ROOT / "pyproject.toml").read_text("utf8"))["project"]["dependencies"])
     ranges = [n.specifier for n in needs if n.name == "numba" and (not n.marker or n.marker.evaluate(mac))]
+    assert len(ranges) == 1, "if the markers overlap, uv locks the Intel Macs' version for all systems"
     assert [version for version in ("0.62.1", "0.63.0") if all(version in each for each in ranges)] == allowed
