@@ -1,14 +1,21 @@
-"""Settings for the notebooks that pytest runs. It does not read tests/conftest.py if it is given only notebooks."""
+"""Compare the chapters with their stored outputs whenever nbval runs them."""
 
-import os
+import sys
+from pathlib import Path
 
 import pytest
-from nbval.plugin import IPyNbCell
 
-os.environ["DQLAB_OFFLINE"] = "1"
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from tests.support.startup import require_packages  # noqa: E402
 
 
-def pytest_runtest_setup(item: pytest.Item) -> None:
-    """Number a cell that has stored outputs: nbstripout removes the number, and nbval refuses outputs without one."""
-    if isinstance(item, IPyNbCell) and item.cell.outputs:
-        item.cell.execution_count = item.cell_num + 1
+def pytest_addoption() -> None:
+    """This hook runs before pytest would reject --nbval-lax as unknown."""
+    require_packages("nbval", "myst_nb")
+
+
+@pytest.hookimpl(trylast=True)  # a bare pytest turns nbval on in tests/conftest.py
+def pytest_configure(config: pytest.Config) -> None:
+    if config.getoption("nbval_lax", False) or config.getoption("nbval", False):
+        config.pluginmanager.import_plugin("tests.support.notebooks")

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from .support.deadline import LEFT
-from .support.durations import store_durations
+from .support.durations import longest_first, store_durations
+from .support.startup import IS_QUICK, THE_REST, require_packages, select_quick_tests
 from .support.suites import SUITES, find_suite, is_essential, list_unassigned
-from .support.workers import Sharing, longest_first
 
 ROOT = Path(__file__).resolve().parents[1]
 if str(ROOT) not in sys.path:
@@ -54,6 +54,9 @@ def pytest_ignore_collect(collection_path, config):
 
 def pytest_configure(config):
     """A file of tests that no suite runs is an error, and so is a missing Chromium in CI."""
+    if any(Path(argument).resolve().is_relative_to(ROOT / "tests") for argument in config.option.file_or_dir):
+        require_packages("xdist")  # it stands for the extra "test"; the notebooks and the quick selection need less
+    select_quick_tests(config)
     unassigned = config.getoption("suite", None) and list_unassigned(ROOT / "tests")
     if unassigned:
         raise pytest.UsageError(f"no suite has {', '.join(unassigned)}: choose one in tests/support/suites.py")
@@ -64,7 +67,10 @@ def pytest_configure(config):
 @pytest.hookimpl(optionalhook=True)
 def pytest_xdist_make_scheduler(config, log):
     """Where whole files are asked for, the rules are ours."""
-    return Sharing(config, log) if config.getoption("dist") == "loadfile" else None
+    from .support.workers import Sharing
+
+    has_notebooks = config.getoption("nbval_lax", False)  # whose cells must stay in one kernel
+    return Sharing(config, log) if has_notebooks or config.getoption("dist") == "loadfile" else None
 
 
 def pytest_collection_modifyitems(config, items):
@@ -132,6 +138,8 @@ def pytest_unconfigure(config):
     """The last word: what was left out, and how to get it."""
     if hasattr(config, "workerinput"):
         return
+    if IS_QUICK in config.stash and not config.option.help:
+        print(THE_REST)
     if not os.environ.get("CI") and not find_chromium() and wants_browser(config):
         print("\nLeft out: the browser tests (tests/browser), because there is no Chromium on this machine.")
         print("To run them, too: apt-get install chromium (or set CHROMIUM to a browser's path), then make test-site.")

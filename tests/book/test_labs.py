@@ -71,7 +71,7 @@ def test_the_answers_quote_what_the_lab_prints(path):
     known = []
     for cases, edit in [(record["as printed"], None), (record["after the edit"], record["edit"])]:
         for case, frame in zip(cases, compute_frames(path, [case["set"] for case in cases], edit), strict=True):
-            assert compare_texts(case["prints"], frame["notes"]["printed"]) == "", frame["setting"]
+            assert compare_texts(case["prints"], frame["notes"]["printed"]) == [], frame["setting"]
             known += list_numbers(f"{case['prints']} {frame['setting']}")
     for number, formula in record.get("derived", {}).items():
         assert agree(number, f"{eval(formula, dict(vars(math))):.{len(number.partition('.')[2])}f}"), formula

@@ -2,9 +2,6 @@
 
 import ast
 import re
-import shutil
-import subprocess
-import sys
 
 import nbformat
 import pytest
@@ -24,7 +21,7 @@ every_lesson = pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.st
 CLOSING = ["Exercises", "Take-away", "Notes on the paper", "References"]
 FOLDED = {"hide-input", "hide-cell"}
 DISPLAYED = re.compile(r"(^|figures\.)(show|table)$|(^|\.)(explore|predict)$|^Markdown$")
-KEPT = {"nbval-check-output", "keep_output"}
+KEPT = "keep_output"
 
 
 def read_cells(path):
@@ -78,14 +75,14 @@ def test_only_checked_cells_keep_outputs(path):
         if not cell.outputs:
             assert cell.execution_count is None
         else:
-            assert tags >= KEPT, cell.source
+            assert KEPT in tags, cell.source
             assert all(output.output_type in ("stream", "execute_result", "display_data") for output in cell.outputs)
-        assert not ("nbval-check-output" in tags and not cell.outputs), f"nothing to check: {cell.source}"
+        assert not (KEPT in tags and not cell.outputs), f"nothing to check: {cell.source}"
 
 
 @every_chapter
 def test_something_is_checked(path):
-    assert sum("nbval-check-output" in cell.metadata.get("tags", []) for cell in cells(path, "code")) >= 3
+    assert sum(KEPT in cell.metadata.get("tags", []) for cell in cells(path, "code")) >= 3
 
 
 @every_chapter
@@ -212,7 +209,7 @@ def test_no_global_randomness_and_no_clock_in_checked_cells(path):
         is_unseeded = name.endswith("default_rng") and not (node.args or node.keywords)
         assert not is_unseeded, name
     for cell in cells(path, "code"):
-        if "nbval-check-output" in cell.metadata.get("tags", []):
+        if KEPT in cell.metadata.get("tags", []):
             assert not re.search(r"time\.(time|perf_counter|process_time)", cell.source), cell.source
 
 
@@ -220,16 +217,3 @@ def test_no_global_randomness_and_no_clock_in_checked_cells(path):
 def test_typed_numbers_are_a_papers(path):
     """The book numbers its own statements, so a typed "Theorem 4.2" would be read as the book's."""
     assert find_unattributed(prose(path)) == []
-
-
-def test_nbval_compares_the_outputs_that_nbstripout_keeps(tmp_path):
-    stored = nbformat.v4.new_output("stream", text="2\n")
-    options = {"outputs": [stored], "execution_count": 1, "metadata": {"tags": sorted(KEPT)}}
-    right_and_wrong = [nbformat.v4.new_code_cell(f"print({number})", **options) for number in (2, 3)]
-    nbformat.write(nbformat.v4.new_notebook(cells=right_and_wrong), tmp_path / "chapter.ipynb")
-    shutil.copy(ROOT / "book" / "conftest.py", tmp_path)
-    subprocess.run([sys.executable, "-m", "nbstripout", "chapter.ipynb"], cwd=tmp_path, check=True)
-    command = [sys.executable, "-m", "pytest", "--nbval-lax", "--nbval-current-env"]
-    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
-    assert "1 failed, 1 passed" in done.stdout
-    assert "Cell 1: Cell outputs differ" in done.stdout

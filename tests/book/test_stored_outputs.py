@@ -2,12 +2,13 @@
 
 import re
 
+import frozen
 import nbformat
 import pandas as pd
 import pytest
 
 import dqlab as dq
-from dqlab._book.outputs import STORED
+from dqlab._book.outputs import STORED, list_code_cells, map_outputs
 from tests.conftest import ROOT
 from tests.support.book import CHAPTERS
 from tests.support.stored_outputs import compare_outputs, compare_texts
@@ -51,6 +52,29 @@ def test_another_result_is_a_difference(stored, fresh):
     assert compare_texts(stored, fresh)
 
 
+@pytest.mark.parametrize(
+    ("stored", "fresh", "close"),
+    [
+        ("115", "117", [True]),
+        ("100 and -2.00", "105 and -1.90", [True, True]),
+        ("100 and 2.00", "101 and 2.11", [True, False]),
+        ("1,000 steps", "990 rounds", [True, False]),
+        ("0", "1", [False]),
+        ("EF21", "EF22", [False]),
+    ],
+)
+def test_only_numbers_within_five_percent_are_close(stored, fresh, close):
+    assert [difference.is_close for difference in compare_texts(stored, fresh)] == close
+
+
+def test_the_outputs_that_a_chapter_keeps_are_the_stored_ones():
+    for path in CHAPTERS:
+        notebook = frozen.read(path)
+        stored = map_outputs(notebook, frozen.locate(path))
+        for cell in list_code_cells(notebook):
+            assert cell.outputs in ([], stored[cell.id]), f"{path.name}, cell {cell.id}: run make freeze"
+
+
 def test_a_table_in_a_later_frame_of_a_control_is_compared(monkeypatch):
     monkeypatch.setenv("DQLAB_BOOK", "1")
 
@@ -62,7 +86,7 @@ def test_a_table_in_a_later_frame_of_a_control_is_compared(monkeypatch):
         )
 
     (difference,) = compare_outputs(show_powers(2), show_powers(3))
-    assert "'4' is now '9'" in difference
+    assert "'4' is now '9'" in difference.change
     assert not compare_outputs(show_powers(2), show_powers(3), ["machine-dependent"])
     assert compare_outputs(show_powers(2), [], ["machine-dependent"])
 
@@ -81,7 +105,7 @@ def test_nbval_catches_a_wrong_library_and_a_stale_key(checkout):
     """A short notebook without assertions stands in for the chapter, so only the stored outputs can fail it."""
     chapter = "book/differential/lattices.ipynb"
     freeze = f"make freeze ONLY={chapter}"
-    nbval = f"PYTHONPATH=$PWD .venv/bin/python -m pytest -p tests.support.notebooks --nbval-lax --nbval-current-env {chapter}"
+    nbval = f"PYTHONPATH=$PWD .venv/bin/python -m pytest --nbval-lax --nbval-current-env {chapter}"
     code = {
         "setup": "from myst_nb import glue\nfrom dqlab.theory import lin\nprint('ready')",
         "printed": "print(f'{lin.dq_gd_linear_threshold(4.0):.2f} bits')",
@@ -99,3 +123,28 @@ def test_nbval_catches_a_wrong_library_and_a_stale_key(checkout):
     said = checkout.run(nbval, status=1)
     for words in ("2 failed, 1 passed", "cell printed", "'2.00' is now '1.39'", "glued value rate", freeze):
         assert words in said
+
+
+def test_close_numbers_fail_only_a_strict_run(checkout):
+    chapter = "book/differential/lattices.ipynb"
+    code = {
+        "setup": "import os\nplanted = 'PLANTED' in os.environ",
+        "rounded": "print(0.139 if planted else 0.138)",
+        "count": "print(117 if planted else 115)",
+        "far": "print('117 122' if planted else '115 115')",
+        "word": "print('diverges' if planted else 'converges')",
+        "assertion": "assert not planted",
+    }
+    metadata = {"tags": ["keep_output", "nbval-check-output"]}  # an instructor's chapter may still have nbval's tag
+    cells = [nbformat.v4.new_code_cell(code[name], id=name, metadata=metadata) for name in code]
+    nbformat.write(nbformat.v4.new_notebook(cells=cells), checkout / chapter)
+    checkout.run(f"make freeze ONLY={chapter}")
+    nbval = f"PLANTED=1 .venv/bin/pytest --nbval-lax {chapter}"
+
+    said = checkout.run(f"STRICT= .venv/bin/python -m tests.support.stages 'notebooks={nbval} -n 1'", status=1)
+    summary = said.split("== summary")[1]
+    assert re.findall(r"FAILED .*Cell (\d)", summary) == ["3", "4", "5"]
+    assert re.findall("CLOSE (.*)", summary) == [f"{chapter}, cell count: printed text: '115' is now '117'"]
+
+    said = checkout.run(f"STRICT=1 {nbval} -p no:xdist", status=1)  # conda's environment has no xdist
+    assert re.findall(r"FAILED .*Cell (\d)", said) == ["2", "3", "4", "5"]

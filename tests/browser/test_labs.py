@@ -162,7 +162,7 @@ def test_every_lab_prints_in_the_page_what_it_prints_here(visitor, path):
         lab = PageLab(page)
         lab.button("Pin").click()
         lab.wait_for("In grey")
-        assert compare_texts(first["notes"]["printed"], lab.notes.locator(".dq-lab-printed").text_content()) == ""
+        assert compare_texts(first["notes"]["printed"], lab.notes.locator(".dq-lab-printed").text_content()) == []
         assert page.problems == []
 
 

@@ -8,6 +8,7 @@ import sys
 import pytest
 
 from tests.conftest import ROOT
+from tests.support.suites import QUICK
 
 BARE = os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PYTHONPATH": str(ROOT)}  # starts quickly
 
@@ -77,3 +78,25 @@ def test_after_the_deadline_a_started_file_finishes_and_the_others_are_named(tmp
     done = subprocess.run(command, cwd=tmp_path, env=BARE, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
     assert re.search(r"== summary\nLEFT in suite: test_b.py\nPASSED .*2 passed", done.stdout)
+
+
+def collect(*arguments, hidden=()):
+    """List what pytest would run in the project's root, without the packages `hidden`."""
+    program = f"import sys, pytest; sys.modules.update(dict.fromkeys({hidden})); sys.exit(pytest.main())"
+    command = [sys.executable, "-c", program, "-q", "--collect-only", *arguments]
+    done = subprocess.run(command, cwd=ROOT, env=BARE if hidden else None, capture_output=True, text=True)
+    return (done.stdout + done.stderr).strip().splitlines()
+
+
+def test_a_bare_pytest_runs_the_quick_selection_and_a_filter_does_not():
+    lines = collect()
+    assert {re.split(r"\[|::Cell", line)[0] for line in lines if "::" in line} == set(QUICK)
+    assert "make test" in lines[-1]
+    filtered = collect("--ignore-glob=tests/[!b]*", "--ignore-glob=tests/b[!i]*")
+    assert {line.split("/")[1] for line in filtered if "::" in line} == {"bits"}
+
+
+@pytest.mark.parametrize("arguments", [[], ["tests/bits"], ["--nbval-lax", "book"]])
+def test_missing_test_packages_get_one_line(arguments):
+    (line,) = collect(*arguments, hidden=["xdist", "nbval"])
+    assert "pip install" in line

@@ -14,7 +14,7 @@ from tests.support.book import CHAPTERS
 HEADER = "| Changed | `make check` runs, in `tests/` | Suite |\n|---|---|---|\n"
 OUTPUTS = Path("book/_outputs")
 ANSWERS = {Path(f"tests/book/answers/{path.stem}.yml"): path.relative_to(ROOT) for path in CHAPTERS}
-NBVAL = ["-p", "tests.support.notebooks", "--nbval-lax", "--nbval-current-env"]
+NBVAL = ["--nbval-lax", "--nbval-current-env"]
 MARKERS = ["-m", "not (browser or built or exhaustive)"]  # the built book may be missing or older than the change
 
 

@@ -13,6 +13,12 @@ def read_durations() -> dict[str, int]:
         return {row["file"]: int(row["seconds"]) for row in csv.DictReader(file)}
 
 
+def longest_first(items):
+    """Put the tests in the order in which workers get them: the last file to begin decides how long the others wait."""
+    seconds = read_durations()
+    items.sort(key=lambda item: -seconds.get(item.nodeid.split("::")[0], 0))
+
+
 def store_durations(measured: Mapping[str, float], root: Path) -> None:
     """Replace the rows of the measured files, and drop those of files that no longer exist."""
     merged = read_durations() | {name: round(seconds) for name, seconds in measured.items()}

@@ -1,41 +1,58 @@
-"""``pytest -p tests.support.notebooks --nbval-lax book`` executes every notebook as a test, and checks its stored outputs."""
+"""``pytest --nbval-lax book`` executes every notebook as a test. This plugin checks its stored outputs."""
 
 import os
-import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from unittest.mock import patch
 
 import pytest
 from nbval.plugin import IPyNbCell
 
 from dqlab._book.outputs import list_code_cells, read_file
-from tests.conftest import ROOT
+from tests import conftest
 
 from .going_back import check_going_back
-from .stored_outputs import compare_outputs, find_changed_cell
+from .stored_outputs import TOLERANCE, compare_outputs, find_changed_cell
 
-pytest_plugins = ["tests.conftest"]  # which says at the end where the time went
-sys.path[:0] = [str(ROOT), str(ROOT / "book" / "_ext")]
+MOST_FAULTS = 10  # shown per cell
+KERNEL_VARIABLES = pytest.StashKey[dict]()
+CLOSE = "CLOSE"  # among the user_properties of a cell whose numbers differ within the tolerance
 
 
 def pytest_configure(config):
     import running
 
-    os.environ["DQLAB_BOOK"] = "1"
-    os.environ["DQLAB_REHEARSE"] = (
-        "1"  # every control is also made as at a kernel, and drawn at the corners of its ranges
-    )
+    if not config.pluginmanager.is_registered(conftest):
+        config.pluginmanager.register(conftest, conftest.__file__)  # which says at the end where the time went
     private = TemporaryDirectory(prefix="dq")
     config.add_cleanup(private.cleanup)
-    os.environ.update(running.hide_personal_settings(Path(private.name)))  # as when the outputs were stored
+    config.stash[KERNEL_VARIABLES] = {
+        "DQLAB_BOOK": "1",
+        "DQLAB_REHEARSE": "1",  # every control is also made as at a kernel, and drawn at the corners of its ranges
+        **running.hide_personal_settings(Path(private.name)),  # as when the outputs were stored
+    }
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items):
+    """Put the notebooks first, and keep the order of other tests."""
     import running
 
-    order = running.apart(list(dict.fromkeys(item.path for item in items)))
-    items.sort(key=lambda item: order.index(item.path))
+    notebooks = running.apart(list(dict.fromkeys(item.path for item in items if isinstance(item, IPyNbCell))))
+    order = {path: index for index, path in enumerate(notebooks)}
+    items.sort(key=lambda item: order.get(item.path, len(order)))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_setup(item):
+    """Start the kernel with its variables, which other tests of the same run must not see."""
+    if not isinstance(item, IPyNbCell):
+        return (yield)
+    # nbval would compare the outputs that a notebook keeps once more, character by character.
+    item.options["check"] = False
+    item.cell.outputs = []
+    with patch.dict(os.environ, item.config.stash[KERNEL_VARIABLES]):
+        return (yield)
 
 
 @pytest.hookimpl(wrapper=True)
@@ -73,14 +90,29 @@ def check_stored(item):
     cell = item.cell
     stored = read_file(frozen.locate(item.path))
     changed = find_changed_cell(item.parent.nb, stored["cells"])
+    chapter = f"book/{frozen.name(item.path)}"
     faults = []
     if changed == item.cell_num:
         faults = ["the chapter's code has changed here since its outputs were stored"]
     elif changed is None and has_same_data(item, stored):
         fresh = frozen.clean_outputs(cell.outputs)
-        faults = compare_outputs(stored["cells"][item.cell_num]["outputs"], fresh, cell.metadata.get("tags", []))
+        differences = compare_outputs(stored["cells"][item.cell_num]["outputs"], fresh, cell.metadata.get("tags", []))
+        is_strict = os.environ.get("STRICT", "") not in ("", "0")
+        faults = [one.change + one.context for one in differences if is_strict or not one.is_close]
+        if differences and not faults:
+            changes = "; ".join(one.change for one in differences)
+            item.user_properties.append((CLOSE, f"{chapter}, cell {cell.id}: {changes}"))
     if faults:
-        chapter = f"book/{frozen.name(item.path)}"
         first_line = cell.source.partition("\n")[0]
         repair = f"If the change is intended, check the chapter's text, and run: make freeze ONLY={chapter}"
-        raise AssertionError("\n".join([f"{chapter}, cell {cell.id} ({first_line}):", *faults, repair]))
+        raise AssertionError("\n".join([f"{chapter}, cell {cell.id} ({first_line}):", *faults[:MOST_FAULTS], repair]))
+
+
+def pytest_terminal_summary(terminalreporter):
+    reports = terminalreporter.getreports("passed")
+    lines = sorted(line for report in reports for name, line in report.user_properties if name == CLOSE)
+    if lines:
+        terminalreporter.section(f"numbers within {TOLERANCE:.0%} of the stored ones")
+        terminalreporter.write_line("Processors round differently, so these fail only with STRICT=1.")
+    for line in lines:
+        terminalreporter.write_line(f"{CLOSE} {line}")

@@ -74,6 +74,8 @@ def report_outcomes(outcomes, seconds):
         reported |= find_reported(outcome.lines)
         for line in find_left(outcome):
             print(line)
+    for line in sorted({line for outcome in outcomes for line in outcome.lines if line.startswith("CLOSE ")}):
+        print(line)
     for test, verdict in reported.items():
         print(verdict, test)
     failed = any(outcome.status for outcome in outcomes)

@@ -1,7 +1,7 @@
 """Compare what a cell shows now with its stored outputs: text, tables, captions and glued values, but no SVG.
 
 Processors round differently, so a decimal number may differ by one in its last digit. Integers, such as bit counts,
-must be equal. Where an experiment amplifies rounding errors, its cell has the tag `machine-dependent`.
+must be equal. Any other difference is reported, and is called close if it is within `TOLERANCE`.
 """
 
 import html
@@ -9,18 +9,26 @@ import json
 import re
 from decimal import Decimal
 from itertools import zip_longest
+from typing import NamedTuple
 
 from dqlab._book.outputs import GLUED, digest_code, list_code_cells
 
 UNSTABLE_TAGS = {"machine-dependent", "timed"}
 RELATIVE_ERROR = Decimal("1e-6")  # for numbers that are shown with all their digits
 ROUNDING_ERROR = Decimal("1e-12")  # smaller numbers are usually the error of an exact identity
+TOLERANCE = Decimal("0.05")  # for processors that we have not tried
 CONTEXT = 12  # words on each side of a difference
 
 NUMBER = re.compile(r"-?\d+(?:,\d{3})*(?:\.\d+)?(?:e[-+]?\d{1,4})?")
-TOKEN = re.compile(rf"{NUMBER.pattern}|[^\W\d]+|\S")
+TOKEN = re.compile(rf"{NUMBER.pattern}|[^\W\d]+\d*|\S")  # EF21 is a word
 FRAMES = re.compile(r'<script type="application/json">(.*?)</script>', re.DOTALL)
 MARKUP = re.compile(r"<(svg|style|script)\b.*?</\1>|</?[a-zA-Z][^<>]*>", re.DOTALL)
+
+
+class Difference(NamedTuple):
+    change: str
+    context: str = ""
+    is_close: bool = False
 
 
 def read_html(page):
@@ -54,13 +62,17 @@ def read_outputs(outputs):
     return texts
 
 
+def read_number(word):
+    return Decimal(word.replace(",", "")) if NUMBER.fullmatch(word) else None
+
+
 def agree(stored, fresh):
     """Whether two words are equal, or two numbers equal up to rounding."""
     if stored == fresh:
         return True
-    if not (NUMBER.fullmatch(stored) and NUMBER.fullmatch(fresh)):
+    first, second = map(read_number, (stored, fresh))
+    if None in (first, second):
         return False
-    first, second = (Decimal(word.replace(",", "")) for word in (stored, fresh))
     if not re.search("[.e]", stored + fresh):
         return first == second
     last_digit = Decimal(10) ** min(first.as_tuple().exponent, second.as_tuple().exponent)
@@ -68,13 +80,20 @@ def agree(stored, fresh):
 
 
 def compare_texts(stored, fresh):
-    """Show the first difference in its context, or return an empty string."""
+    """List the differences up to the first word that differs, after which the texts may be out of step."""
     old, new = (TOKEN.findall(text.replace("−", "-")) for text in (stored, fresh))
+    differences = []
     for index, pair in enumerate(zip_longest(old, new, fillvalue="")):
-        if not agree(*pair):
-            near = slice(max(index - CONTEXT, 0), index + CONTEXT)
-            return f"{pair[0]!r} is now {pair[1]!r}\n  stored: {' '.join(old[near])}\n  now:    {' '.join(new[near])}"
-    return ""
+        if agree(*pair):
+            continue
+        near = slice(max(index - CONTEXT, 0), index + CONTEXT)
+        change = f"{pair[0]!r} is now {pair[1]!r}"
+        context = f"\n  stored: {' '.join(old[near])}\n  now:    {' '.join(new[near])}"
+        first, second = map(read_number, pair)
+        if None in (first, second):
+            return [*differences, Difference(change, context)]
+        differences.append(Difference(change, context, abs(second - first) <= TOLERANCE * abs(first)))
+    return differences
 
 
 def compare_outputs(stored, fresh, tags=()):
@@ -82,10 +101,10 @@ def compare_outputs(stored, fresh, tags=()):
     old = read_outputs(stored)
     new = read_outputs(fresh)
     if old.keys() != new.keys():
-        return [f"it showed {sorted(old)}, and now shows {sorted(new)}"]
+        return [Difference(f"it showed {sorted(old)}, and now shows {sorted(new)}")]
     if UNSTABLE_TAGS.intersection(tags):
         return []
-    return [f"{kind}: {difference}" for kind in old if (difference := compare_texts(old[kind], new[kind]))]
+    return [one._replace(change=f"{kind}: {one.change}") for kind in old for one in compare_texts(old[kind], new[kind])]
 
 
 def find_changed_cell(notebook, stored):

@@ -47,6 +47,14 @@ ESSENTIAL = [
     "torch/test_hook.py",
     "torch/test_rounds.py",
 ]
+# `make test-quick` and a bare pytest: one chapter, and each paper's main algorithm, compiled, against its theorem.
+QUICK = [
+    "book/differential/quantizers.ipynb",
+    "tests/papers/lin/test_claims_gradient_descent.py::test_theorem_B_1_convergence_of_dq_gd",
+    "tests/papers/mayekar/test_claims_ratq.py::test_any_precision",
+    "tests/papers/reisizadeh/test_claims_nonconvex.py::test_theorem_2_along_the_schedule",
+    "tests/papers/xu/test_claims_regret.py::test_theorem_4_3_along_runs",
+]
 
 
 def is_essential(path: PurePath) -> bool:

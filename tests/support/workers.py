@@ -4,14 +4,6 @@ import re
 
 from xdist.scheduler import LoadFileScheduling
 
-from .durations import read_durations
-
-
-def longest_first(items):
-    """Put the tests in the order in which workers get them: the last file to begin decides how long the others wait."""
-    seconds = read_durations()
-    items.sort(key=lambda item: -seconds.get(item.nodeid.split("::")[0], 0))
-
 
 class Sharing(LoadFileScheduling):
     """Files in the order of `longest_first`. Of the tests that visit pages, each worker gets all those of a page."""

@@ -2,7 +2,6 @@
 
 import numpy as np
 import pytest
-from threadpoolctl import threadpool_limits
 
 import dqlab as dq
 from dqlab.experiments import xu
@@ -43,12 +42,13 @@ def test_absolute_errors_do_not_compare_on_networks():
 
 
 def test_the_kept_short_run_again():
-    """Its first steps, made anew with SciPy's BLAS on two threads, as they were: one thread rounds otherwise, and the run magnifies that."""
-    import scipy.linalg.cython_blas  # noqa: F401  (a limit reaches only libraries that are loaded)
-
+    """From the second step on the thresholds amplify rounding errors, so only the chapter's claims hold there."""
     kept = xu.kept_images("short")
-    with threadpool_limits(2, "blas"):
-        again = short_run(3)
+    again = short_run()
     assert kept.meta["steps"] == 24 and np.shape(kept.meta["kernels"]) == (5, 5, 20)
-    assert np.allclose(again.frame, kept.frame[:4], atol=0.01, equal_nan=True)
-    assert np.allclose(again.meta["loss"], kept.meta["loss"][:4], rtol=[1e-6, 1e-6, 0.02, 0.02])
+    assert np.allclose(again.frame[:2], kept.frame[:2], atol=0.01, equal_nan=True)
+    assert np.allclose(again.meta["loss"][:2], kept.meta["loss"][:2], rtol=1e-6)
+    for run in (kept, again):
+        assert run.meta["loss"][-1] < run.meta["loss"][1] and run.meta["accuracy"] > 0.6
+        assert run.frame.zeros.iloc[-1] > 0.5
+        assert 0.5 < run.frame.selected.iloc[-1] < run.frame.selected[1]
