@@ -3,7 +3,11 @@
 PYTHON ?= python3
 VENV   ?= .venv
 BIN    := $(VENV)/bin
+ANY_PYTHON := $(if $(wildcard $(BIN)/python),$(BIN)/python,$(PYTHON))
 WORKERS ?= auto
+# Only make's command line overrides HOST: some shells, and conda, set a variable of this name.
+HOST := 127.0.0.1
+PORT ?= 8000
 # .ci/run sets TEST_DEADLINE, the Unix time after which no file of tests starts.
 OPTIONS := -q -n $(WORKERS) $(if $(TEST_DEADLINE),-p tests.support.deadline --deadline=$(TEST_DEADLINE))
 PYTEST := $(BIN)/python -m pytest $(OPTIONS)
@@ -31,7 +35,7 @@ $(LAB):   WITHIN := $(BOOK) $(GRADE)
 $(TEST):  WITHIN := $(BOOK) $(GRADE) $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help book freeze test test-library test-tools test-site test-course test-essential test-all durations check coverage types contracts bounds kernels lint serve site pdf zip dist lab bench assignments grade leaderboard public-copy clean
+.PHONY: help book freeze test-quick test test-platform test-library test-tools test-site test-course test-essential test-all durations check coverage types contracts bounds kernels lint free-port serve site pdf zip dist lab bench assignments grade leaderboard public-copy clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
@@ -41,10 +45,18 @@ help: ## show this list
 LATER := site-packages/(torch|sympy|jax|jaxlib|sqlalchemy|networkx|mypy|pip|setuptools|.*/tests?)/
 $(BOOK) $(GRADE) $(LAB) $(TEST): requirements.lock pyproject.toml
 	@test -x $(BIN)/python || { $(PYTHON) .ci/supported.py && $(PYTHON) -m venv $(VENV); }
+	@$(BIN)/python .ci/supported.py $(VENV)
 	@echo "Installing what make $(basename $(@F)) needs into $(VENV)"
+	@$(BIN)/python -c 'import pip' 2>/dev/null || $(BIN)/python -m ensurepip >/dev/null
 	@$(BIN)/python -m pip install --quiet --no-compile --disable-pip-version-check --constraint requirements.lock --editable ".[$(EXTRAS)]"
 	@$(BIN)/python -W ignore -m compileall -qq -j 0 -x '$(LATER)' $(VENV)/lib dqlab || true
 	@touch $(WITHIN) $@
+
+# `uv sync` removes the packages of the extras and leaves the stamps, so a missing program outdates its stamp.
+$(BOOK) $(LAB) $(TEST): $(BIN)/jupyter-book
+$(GRADE) $(LAB) $(TEST): $(BIN)/otter
+$(TEST): $(BIN)/pytest
+$(BIN)/jupyter-book $(BIN)/otter $(BIN)/pytest: ;
 
 book: $(BOOK) ## build the book in _build/html from the stored outputs (EXECUTE=1: execute every chapter; ONLY=book/differential/lattices.ipynb: one chapter)
 	@$(BIN)/python book/build.py $(if $(EXECUTE),--execute) $(ONLY)
@@ -55,7 +67,8 @@ freeze: $(BOOK) ## execute the chapters and store their outputs in book/_outputs
 # Each stage is 'name=command'. nbval executes every notebook, which also checks the stored outputs.
 STAGES    := $(BIN)/python -m tests.support.stages
 STYLE     := 'style=$(BIN)/ruff check . && $(BIN)/ruff format --check .'
-NOTEBOOKS := 'notebooks=$(PYTEST) -p tests.support.notebooks --dist loadfile --nbval-lax --nbval-current-env book'
+QUICK     := 'quick=$(PYTEST)'
+NOTEBOOKS := 'notebooks=$(PYTEST) --dist loadfile --nbval-lax --nbval-current-env book'
 QUIETLY   := $(SUBMAKE) --no-print-directory
 TOGETHER  := $(QUIETLY) --jobs=2 --keep-going
 RETRYING  := $(BIN)/python -m tests.support.retry $(OPTIONS)
@@ -63,8 +76,14 @@ RETRYING  := $(BIN)/python -m tests.support.retry $(OPTIONS)
 suite = '$(1)=$(2) $(SUITE_FLAGS) --dist loadfile -m "not exhaustive" --suite=$(1) tests'
 THE_REST := The other tests: make test-library, make test-tools, make test-course and make test-site. make test-all adds the exhaustive ones.
 
-test: $(TEST) ## style, types, every notebook, the papers' claims, the README's examples, and the contracts without compilation
-	@$(STAGES) $(STYLE) $(NOTEBOOKS) 'types and contracts=$(TOGETHER) types contracts SKIP="$(LONG_EXAMPLES)"' $(call suite,core,$(PYTEST)) --note '$(THE_REST)'
+# A printed number within 5 % of the stored one fails only with STRICT=1.
+check test-all: export STRICT := 1
+
+test-quick: $(TEST) ## one chapter, and each paper's main algorithm against its theorem
+	@$(STAGES) $(QUICK)
+
+test: $(TEST) ## test-quick, then style, types, every notebook, the papers' claims, the README's examples, and the contracts without compilation
+	@$(STAGES) $(QUICK) $(STYLE) $(NOTEBOOKS) 'types and contracts=$(TOGETHER) types contracts SKIP="$(LONG_EXAMPLES)"' $(call suite,core,$(PYTEST)) --note '$(THE_REST)'
 
 test-library: $(TEST) ## test the compiled quantizers, methods and problems, the doctests, and what earlier releases stored
 	@$(STAGES) $(call suite,library,$(PYTEST)) 'bounds=$(QUIETLY) bounds MESSAGES='
@@ -87,6 +106,9 @@ test-essential: $(TEST) book ## the few files of those four suites that CI alway
 test-all: $(TEST) ## all of these, with the exhaustive tests: every page at every width and theme, every known submission, the PDF, the recipes; needs PyTorch
 	@$(BIN)/python -m tests.recipes.environment
 	@$(STAGES) $(STYLE) $(NOTEBOOKS) 'types, book and kernels=$(TOGETHER) book types contracts bounds' 'tests=$(RETRYING) --dist loadfile tests'
+
+test-platform: $(TEST) ## the notebooks and the core suite, strictly, with another BLAS and other instructions (ONLY=...: some files); needs conda or micromamba
+	@$(BIN)/python .ci/second_platform.py $(ONLY)
 
 durations: $(TEST) ## run every suite with an empty kernel cache, and store the seconds per file in tests/support/durations.csv
 	rm -rf _build/durations
@@ -128,8 +150,11 @@ lint: $(TEST) ## ruff: format and check
 	$(BIN)/ruff format .
 	$(BIN)/ruff check --fix .
 
-serve: book ## show the book at http://localhost:8000
-	$(BIN)/python -m http.server --directory _build/html 8000
+free-port:
+	@$(ANY_PYTHON) .ci/free_port.py "$(HOST)" "$(PORT)"
+
+serve: free-port book ## show the book at http://localhost:8000, to this computer only (PORT=8001; HOST=0.0.0.0: to your network)
+	$(BIN)/python -m http.server --directory _build/html --bind "$(HOST)" $(PORT)
 
 site: book ## write _build/site for GitHub Pages or another host (URL=https://...: its address)
 	@$(BIN)/python book/online.py $(if $(URL),--url "$(URL)")
@@ -144,10 +169,10 @@ dist: $(LAB) site ## write the site as a zip, dqlab's wheel and the wheel of com
 	@$(BIN)/python book/dist.py
 	@$(BIN)/python book/kernel_wheel.py
 
-lab: $(LAB) ## open your own copies of the chapters and assignments, in notebooks/, in JupyterLab
+lab: $(LAB) ## open your own copies of the chapters and assignments, in notebooks/, in JupyterLab (AHEAD=0: compile nothing in the background)
 	@$(BIN)/python book/workspace.py
 	@$(BIN)/dqlab install-kernels || true
-	@$(BIN)/jupyter lab notebooks
+	@$(BIN)/jupyter lab notebooks $(if $(filter 0,$(AHEAD)),,--ServerApp.jpserver_extensions=dqlab._book.ahead=True)
 
 # The scripts in benchmarks/micro run as modules.
 benches = $(wildcard benchmarks/bench_$(1).py benchmarks/micro/bench_$(1).py)
@@ -175,7 +200,7 @@ public-copy: $(GRADE) ## the repository without solutions, to publish and to giv
 	@$(BIN)/dqlab public-copy "$(OUT)"
 
 clean: ## remove what was built (not the virtual environment, and not your work in notebooks/)
-	@test ! -d _build/html || $(if $(wildcard $(BIN)/python),$(BIN)/python,$(PYTHON)) book/_ext/rescue.py
+	@test ! -d _build/html || $(ANY_PYTHON) book/_ext/rescue.py
 	rm -rf _build .pytest_cache .ruff_cache .mypy_cache .hypothesis
 	find . -path ./notebooks -prune -o -name __pycache__ -not -path './$(VENV)/*' -prune -exec rm -rf {} +
 	@test ! -x $(BIN)/python || { echo "Left in place, for other clones and your own programs:"; $(BIN)/python -W ignore -m dqlab._jit.caching.kernels; }

@@ -1,6 +1,7 @@
 """Say why the versions of requirements.lock cannot be installed here, before a long installation fails.
 
 The Makefile runs this with whatever Python it finds, so it has to be readable for old ones.
+The argument, if any, is the existing environment that this Python belongs to.
 """
 
 import platform
@@ -9,7 +10,7 @@ import sysconfig
 
 WITHOUT_LOCK = (
     "The locked numba has no wheel for Intel Macs. Older versions do: "
-    'python3.13 -m venv .venv && .venv/bin/python -m pip install -e ".[book,grading]" && '
+    'python3.13 -m venv .venv && .venv/bin/python -m pip install --prefer-binary -e ".[book,grading]" && '
     ".venv/bin/python book/workspace.py && .venv/bin/jupyter lab notebooks. "
     "Or use conda: conda env create -f environment.yml"
 )
@@ -46,4 +47,7 @@ def build():
 
 
 if __name__ == "__main__":
-    sys.exit(reason(sys.version_info[:2], platform.system(), platform.machine(), build()))
+    refusal = reason(sys.version_info[:2], platform.system(), platform.machine(), build())
+    if refusal and "PYTHON=" in refusal and sys.argv[1:]:
+        refusal += "\nThat Python belongs to the existing environment, so first delete " + sys.argv[1]
+    sys.exit(refusal)

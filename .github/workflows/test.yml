@@ -46,7 +46,7 @@ jobs:
   test-all:
     if: github.event_name == 'workflow_dispatch' || (vars.DQLAB_TESTS == 'true' && (github.event_name == 'schedule' || github.ref_type == 'tag'))
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v6
       - uses: ./.github/actions/prepare

@@ -56,16 +56,17 @@ def test_printing_the_book(command, built):
 
 
 @pytest.mark.built
-@runs("make serve")
-def test_serving_the_book(command, built):
-    with socket.socket() as probe:
-        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        try:
-            probe.bind(("127.0.0.1", 8000))
-        except OSError:
-            pytest.skip("port 8000 is taken, perhaps by make serve")
-    page = built.fetch_from_server(command, "http://127.0.0.1:8000/book/intro.html")
+def test_serving_the_book(built):
+    with socket.create_server(("127.0.0.1", 0)) as other_server:
+        port = other_server.getsockname()[1]
+        command = f"HOST=set-by-the-shell PYTHONUNBUFFERED=1 make serve PORT={port}"
+        refusal, _ = built.run(command, status=2).splitlines()  # the second line is make's
+    assert refusal.startswith(f"Port {port} is taken")
+    page = built.fetch_from_server(command, f"http://127.0.0.1:{port}/book/intro.html")
     assert page == (built / "_build/html/book/intro.html").read_text(encoding="utf8")
+    assert "Serving HTTP on 127.0.0.1 " in (built / "../server.log").read_text()
+    plan = built.run("unset PORT; make --dry-run serve HOST=::1")
+    assert plan.index("free_port") < plan.index("build.py") < plan.index('--bind "::1" 8000')
 
 
 @runs(".venv/bin/python book/workspace.py", exhaustive=["python book/workspace.py"])

@@ -5,6 +5,7 @@ The commands for the book and for teaching are run by the files of this name in 
 
 import json
 import os
+import shutil
 import sys
 
 import pytest
@@ -42,6 +43,18 @@ def test_installing(command, tmp_path):
     assert checkout.run(READY) == "ready\n"
     where = checkout.run("cd .. && course/.venv/bin/python -c 'import dqlab; print(dqlab.__file__)'")
     assert where.startswith(str(checkout / ("dqlab" if " -e " in command else ".venv")))
+
+
+def test_make_gives_pip_to_an_environment_of_uv_and_explains_an_old_one(tmp_path):
+    checkout = Checkout(tmp_path)
+    checkout.run(f"{sys.executable} -m venv --without-pip .venv && touch .venv/book.stamp")
+    make = f"{shutil.which('make')} book"  # the checkout's own make installs nothing
+    checkout.run(make, status=2)  # for want of a package index
+    assert checkout.run(".venv/bin/python -m pip --version").startswith("pip ")
+    (site,) = checkout.path.glob(".venv/lib/*/site-packages")
+    (site / "old.pth").write_text("import sys; sys.version_info = (3, 9, 6)")
+    said = checkout.run(f"{make} PYTHON={sys.executable}", status=2)
+    assert "Python 3.9 is too old" in said and "delete .venv" in said
 
 
 FIRST_RESULT = [".venv/bin/dqlab example first.toml", ".venv/bin/dqlab run first.toml"]
