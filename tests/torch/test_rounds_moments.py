@@ -110,6 +110,30 @@ def test_equal_moments_stay_and_none_falls_below_its_part_of_the_average():
     assert torch.equal(share_locally(own.clone(), torch.full_like(own, torch.inf))[0], own)
 
 
+@pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16])
+@pytest.mark.parametrize("shape", [(301, 20), (7, 5, 3, 3), (3, 250), (1001,)])
+def test_the_size_of_the_blocks_changes_no_bit(monkeypatch, shape, dtype):
+    def share(block):
+        monkeypatch.setattr(moments, "BLOCK", block)
+        drawn = np.random.default_rng(0).lognormal(0, 3, (2, *shape))
+        tensors = torch.tensor(np.asfortranarray(drawn)).to(dtype)  # so that reshaping copies
+        tensors[0, -1] = 0
+        messages = [moments.encode_means(one, (len(one), one[0].numel())) for one in tensors]
+        moments.rescale_moments(tensors[0], messages, 0)
+        assert tensors[0, -1].all()
+        return messages, tensors.tolist()
+
+    assert share(100) == share(10**6)
+
+
+def test_no_operation_allocates_more_than_a_block():
+    tensors = torch.rand(2, 1000, 768)
+    with torch.autograd.profiler.profile(profile_memory=True) as profile:
+        share_locally(*tensors)
+    largest = max(event.self_cpu_memory_usage for event in profile.function_events)
+    assert 0 < largest <= 8 * moments.BLOCK < tensors[0].nbytes
+
+
 def interrupt_and_resume(rank, folder, options):
     loop = Loop(rank, kind=torch.optim.AdamW, share_moments=True, **options)
     loop.train(6).save(folder / str(rank))
@@ -145,7 +169,7 @@ def resume_with_the_option(rank, release):
 
 
 @pytest.mark.filterwarnings("error")
-@pytest.mark.parametrize("release", ["release-0.5", "release-0.6"])
+@pytest.mark.parametrize("release", ["release-0.5", "release-0.6", "release-0.7"])
 def test_states_of_earlier_releases_resume_with_it(run, release):
     first, second = run(resume_with_the_option, release)
     assert first == second and first[0] == 37

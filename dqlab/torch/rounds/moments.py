@@ -28,6 +28,7 @@ PER_OCTAVE = 4  # levels of the logarithmic code
 ZERO = 255  # the code of 0; the others count levels down from a tensor's largest mean
 ABSENT = -(2**15)  # in place of that mean's level, if a rank has no usable moments
 HEADER = np.dtype("<i2")
+BLOCK = 1 << 16  # entries that are worked on at a time, because each needs several copies in float64
 
 
 class Moment(NamedTuple):
@@ -81,13 +82,31 @@ def exchange_moments(link: Link, moments: list[Moment]) -> None:
             rescale_moments(values, [message[start:stop] for message in messages], link.worker)
 
 
+def cut_rows(height: int, width: int) -> list[slice]:
+    """Blocks of at least one whole row."""
+    count = max(BLOCK // width, 1)
+    return [slice(first, first + count) for first in range(0, height, count)]
+
+
+def compute_means(values: Tensor, shape: tuple[int, int]) -> np.ndarray:
+    """Those of the rows, and then those of the columns."""
+    height, width = shape
+    means = np.zeros(height + width)
+    rows, columns = import_torch().from_numpy(means).split(shape)
+    for block in cut_rows(height, width):
+        matrix = values[block].reshape(-1, width).cpu().double()
+        rows[block] = matrix.mean(1)
+        columns += matrix.sum(0)
+    columns /= height
+    return means
+
+
 def encode_means(values: Tensor | None, shape: tuple[int, int]) -> bytes:
     """The level of the largest mean, and a byte for each row and each column."""
     absent = np.array(ABSENT, HEADER).tobytes() + bytes(sum(shape))
     if values is None:
         return absent
-    matrix = values.reshape(shape).cpu().double()
-    means = np.concatenate([matrix.mean(1).numpy(), matrix.mean(0).numpy()])
+    means = compute_means(values, shape)
     if not np.isfinite(means).all():
         return absent
     levels = np.rint(PER_OCTAVE * np.log2(np.maximum(means, np.finfo(np.float64).tiny)))
@@ -103,10 +122,10 @@ def decode_means(data: bytes) -> np.ndarray | None:
     return np.where(codes == ZERO, 0, np.exp2((top - codes.astype(np.int64)) / PER_OCTAVE))
 
 
-def estimate_entries(means: np.ndarray, height: int) -> Tensor:
+def factor_estimate(means: np.ndarray, height: int) -> tuple[Tensor, Tensor]:
+    """The two vectors whose outer product is the estimate E."""
     rows, columns = import_torch().from_numpy(means).split([height, len(means) - height])
-    estimate: Tensor = rows.outer(columns / (columns.mean() or 1))
-    return estimate
+    return rows, columns / (columns.mean() or 1)
 
 
 def rescale_moments(values: Tensor, messages: list[bytes], worker: int) -> None:
@@ -116,10 +135,14 @@ def rescale_moments(values: Tensor, messages: list[bytes], worker: int) -> None:
     if own_means is None:
         return
     present = [means for means in decoded if means is not None]
-    own = estimate_entries(own_means, len(values))
-    average = estimate_entries(np.mean(present, axis=0), len(values))
-    # The true average is at least one rank's part of it, so a smaller factor would be an error of the estimate.
-    factors = (average / own).clamp_(min=1 / len(present))
-    scaled = factors.mul_(values.reshape(own.shape).cpu())
-    # A row that this rank has never seen takes the average. If it stayed 0, each exchange would shrink the others' rows.
-    values.copy_(scaled.where(own > 0, average).view(values.shape))
+    own_rows, own_columns = factor_estimate(own_means, len(values))
+    rows, columns = factor_estimate(np.mean(present, axis=0), len(values))
+    for block in cut_rows(len(rows), len(columns)):
+        part = values[block]
+        own = own_rows[block].outer(own_columns)
+        average = rows[block].outer(columns)
+        # The true average is at least one rank's part of it, so a smaller factor would be an error of the estimate.
+        factors = (average / own).clamp_(min=1 / len(present))
+        scaled = factors.mul_(part.reshape(own.shape).cpu())
+        # A row that this rank has never seen takes the average. At 0, each exchange would shrink the others' rows.
+        part.copy_(scaled.where(own > 0, average).view(part.shape))
