@@ -68,7 +68,13 @@ def has_integers(span: Range) -> bool:
 def describe_range(span: Range) -> str:
     """What a range accepts, in words."""
     kind = "an integer" if has_integers(span) else "a number"
-    return f"{kind} from {format_value(span.low)} to {format_value(span.high)}"
+    return f"{kind} from {_format_end(span, span.low)} to {_format_end(span, span.high)}"
+
+
+def _format_end(span: Range, end: float) -> str:
+    """With all its digits if rounding would leave the range, because a page of the book compares exactly."""
+    text = format_value(end)
+    return text if span.low <= float(text) <= span.high else repr(float(end))
 
 
 def format_value(value: float) -> str:
@@ -82,6 +88,10 @@ def convert_value(span: Range, value: object, name: str) -> float:
         number = float(value.replace("−", "-")) if isinstance(value, str) else value
     except ValueError:
         number = None
+    if isinstance(value, str):
+        for end in (span.low, span.high):
+            if number == float(format_value(end)):  # as the box shows it, which may be just outside the range
+                number = end
     if isinstance(number, Real) and _is_number(number) and span.low <= float(number) <= span.high:
         if not has_integers(span):
             return float(number)

@@ -51,6 +51,22 @@ def test_a_value_outside_the_range_is_refused(lab, typed):
         lab.sliders["steps"].value = typed
 
 
+@pytest.mark.parametrize("span", [Range(0, 2 / 3), Range(1 / 3, 1), Range(-2 / 3, -1 / 3), Range(0.1 * 3, 0.7 + 0.1)])
+def test_the_printed_ends_can_be_typed(span):
+    shown = sliders(lambda x: None, x=span)
+    dial = shown.sliders["x"]
+    *_, low, _, high = shown.describe_sliders()[0]["expected"].split()
+    assert span.low <= float(low) < float(high) <= span.high  # as a page compares them
+    for end, described in (span.low, low), (span.high, high):
+        dial.value = end
+        for typed in dial.box.value, described:
+            dial.value = (span.low + span.high) / 2
+            dial.box.value = typed
+            assert shown.values == {"x": end}
+    with pytest.raises(ValueError, match="x must be a number"):
+        dial.value = str(span.high + 1e-12)
+
+
 def test_a_diverging_run_is_drawn_with_its_warning(lab):
     lab.sliders["steps"].value = 1000
     for factor in (100, 99):
@@ -153,5 +169,5 @@ def test_mistakes_are_explained(call, error, words):
 
 
 def test_only_the_widgets_load_ipywidgets():
-    code = "from dqlab.lessons import *; import sys; sliders(lambda n: 0, n=Range(1, 2)).html; print('ipywidgets' in sys.modules)"
+    code = "from dqlab.lessons import *; import sys; sliders(lambda n: 0, n=Range(1, 2)).html; print('ipywidgets' in sys.modules or 'matplotlib' in sys.modules)"
     assert subprocess.run([sys.executable, "-c", code], capture_output=True, text=True).stdout == "False\n"
