@@ -5,21 +5,23 @@ from __future__ import annotations
 import contextlib
 import html
 import io
+import sys
 import traceback
 import warnings
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
 import numpy as np
 
+from ._matplotlib import FigureCollector, Image
 from ._plotting import Pinned, Plot, collect_plots
 from ._ranges import format_value
 
 MAX_CHARACTERS = 2000
 MAX_TRACEBACK_FRAMES = 6
 TRUNCATED = "\n(The rest of the output is not shown.)"
-_LIBRARIES = (str(Path(__file__).parent), str(Path(np.__file__).parent))
+_LIBRARIES = (str(Path(__file__).parent), str(Path(np.__file__).parent), contextlib.__file__)
 
 Values = Mapping[str, float]
 
@@ -32,6 +34,11 @@ class Frame(NamedTuple):
     printed: str
     warnings: list[str]
     error: str
+    images: Sequence[Image] = ()  # of Matplotlib's figures
+
+    @property
+    def pictures(self) -> list[Plot | Image]:
+        return [*self.plots, *self.images]
 
     @property
     def setting(self) -> str:
@@ -39,12 +46,12 @@ class Frame(NamedTuple):
 
     @property
     def caption(self) -> str:
-        return " ".join(plot.caption for plot in self.plots if plot.caption)
+        return " ".join(picture.caption for picture in self.pictures if picture.caption)
 
     @property
     def alt(self) -> str:
         """All of it in words."""
-        parts = [*(plot.alt for plot in self.plots), self.printed, *self.warnings, self.error]
+        parts = [*(picture.alt for picture in self.pictures), self.printed, *self.warnings, self.error]
         return "\n".join(part for part in parts if part)
 
     def describe_pin(self) -> str:
@@ -68,6 +75,7 @@ class _Printed(io.StringIO):
 def compute_frame(function: Callable[..., object], values: Values, pinned: Pinned = ()) -> Frame:
     """Call a lab's function. Its plots get the `pinned` curves in grey."""
     printed = _Printed()
+    figures = FigureCollector()
     error = ""
     with (
         collect_plots(pinned) as plots,
@@ -76,12 +84,13 @@ def compute_frame(function: Callable[..., object], values: Values, pinned: Pinne
         contextlib.redirect_stderr(printed),
     ):
         try:
-            function(**values)
+            with figures.collect():
+                figures.add_result(function(**values))
         except KeyboardInterrupt:
             error = "Stopped."
         except (Exception, SystemExit) as raised:
             error = _format_error(raised)
-    return Frame(values, plots, printed.read_all(), list(caught), error)
+    return Frame(values, plots, printed.read_all(), list(caught), error, figures.images)
 
 
 @contextlib.contextmanager
@@ -95,14 +104,18 @@ def record_warnings() -> Iterator[dict[str, None]]:
 
 def _format_error(error: BaseException) -> str:
     """The error, and below it the lines of the reader's code that led to it."""
-    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not frame.filename.startswith(_LIBRARIES)]
+    matplotlib = getattr(sys.modules.get("matplotlib"), "__path__", ())
+    libraries = (*_LIBRARIES, *matplotlib)
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not frame.filename.startswith(libraries)]
     lines = [f"  in {frame.name}: {frame.line}\n" for frame in frames[-MAX_TRACEBACK_FRAMES:] if frame.line]
     return "".join([*traceback.format_exception_only(error), *lines]).rstrip()[:MAX_CHARACTERS]
 
 
-def format_frame(frame: Frame, pin: str = "") -> str:
+def format_frame(frame: Frame, pin: str = "", pinned: Sequence[Image] = ()) -> str:
     """A frame as HTML. The page builds the same elements for the later frames."""
     pictures = "".join(plot.svg for plot in frame.plots)
+    pictures += "".join(image.html for image in frame.images)
+    pictures += "".join(f'<div style="filter:grayscale(1)">{image.html}</div>' for image in pinned)
     texts = {"printed": frame.printed, "warning": "\n".join(frame.warnings), "error": frame.error, "pin": pin}
     style = "margin:0;white-space:pre-wrap;line-height:1.4"
     notes = "".join(

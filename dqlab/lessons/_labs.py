@@ -23,6 +23,9 @@ def sliders(function: Callable[..., object], /, **ranges: Range) -> Lab:
     At every move the function is called again, and what it draws with `plot` replaces the picture. What it prints, its
     warnings and its error stand below. *Pin* keeps the curves of a picture, in grey, under the next ones.
 
+    At a kernel the function may also draw with Matplotlib, as ``run.plot`` does. The lab shows up to four figures that
+    it returns, shows or leaves open, and closes those that it has opened. A pinned figure stands below the new one.
+
     Parameters
     ----------
     function : callable

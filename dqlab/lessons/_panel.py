@@ -98,6 +98,9 @@ class Panel:
         values = {name: dial.value for name, dial in self.dials.items()}
         pinned = self._pinned
         self.frame = compute_frame(self._function, values, [plot.curves for plot in pinned.plots] if pinned else ())
-        self.html = format_frame(self.frame, pinned.describe_pin() if pinned else "")
+        if pinned:
+            self.html = format_frame(self.frame, pinned.describe_pin(), pinned.images)
+        else:
+            self.html = format_frame(self.frame)
         self._stage.value = self.html + self.saved.hiding_style
         self.saved.update(f"<p>{html.escape(self.frame.setting)}</p>{self.html}")

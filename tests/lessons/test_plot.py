@@ -145,7 +145,9 @@ def test_the_package_imports_only_numpy_and_the_standard_library():
     for path in (ROOT / "dqlab" / "lessons").glob("*.py"):
         if path.name in ("_panel.py", "_saved.py"):  # only a kernel loads these; test_sliders.py checks that
             continue
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf8"))):
+        module = ast.parse(path.read_text(encoding="utf8"))
+        module.body = [node for node in module.body if not ast.unparse(node).startswith("if TYPE_CHECKING:")]
+        for node in ast.walk(module):
             if isinstance(node, ast.Import):
                 imported |= {alias.name.partition(".")[0] for alias in node.names}
             elif isinstance(node, ast.ImportFrom) and node.level != 1:
