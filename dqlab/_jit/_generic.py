@@ -14,10 +14,12 @@ import numba
 import numpy as np
 from numba import types
 from numba.core.errors import NumbaError
-from numba.extending import typeof_impl
+from numba.extending import is_jitted, typeof_impl
 
 from . import dispatch, features, wrappers
 from .caching.kernels import KernelCache
+from .caching.values import is_library
+from .edits import check, registry
 from .errors import explain_failure
 from .tags import Tagged, TaggedType
 
@@ -26,7 +28,7 @@ _kept_compiled = ContextVar("dqlab_kept_compiled", default=frozenset())
 
 
 def jit(function=None, *, parallel=False, inline="never", fastmath=False, cache=None, forceinline=False, inner=False):
-    """Compile a function on its first call, without the GIL.
+    """Compile a function on its first call, without the GIL, and again after an edit of anything that it reads.
 
     Parameters
     ----------
@@ -79,7 +81,9 @@ def build_dispatcher(function, signatures=None, **options):
         from .compiler import KernelCompiler
 
         options["pipeline_class"] = KernelCompiler
-    return for_python(numba.jit(signatures, **options)(function))
+    compiled = numba.jit(signatures, **options)(function)
+    check.watch(compiled)
+    return for_python(compiled)
 
 
 def for_python(compiled):
@@ -151,9 +155,15 @@ def _tell_apart(cls):
     numba looks up machine code for a NamedTuple only by the names of its class and fields. So a class that is defined again, as when its
     cell is edited and run once more, would get the kernels of the old one. Users still see the name that they gave the class.
     """
-    while _named.setdefault((cls.__name__, getattr(cls, "_fields", None)), cls) is not cls:
+    while (namesake := _named.setdefault((cls.__name__, getattr(cls, "_fields", None)), cls)) is not cls:
         cls.__name__ += "_"
-    if cls.__name__ != given_name(cls) and getattr(cls.__repr__, "__module__", None) == "collections":
+        _replace_repr(namesake)  # %autoreload fails on an old class whose `__repr__` is of another kind
+    if cls.__name__ != given_name(cls):
+        _replace_repr(cls)
+
+
+def _replace_repr(cls):
+    if getattr(cls.__repr__, "__module__", None) == "collections":
         cls.__repr__ = _written
 
 
@@ -171,7 +181,7 @@ def _type_without_tag(subject):
     return type(subject._value) if type(subject) is Tagged else type(subject)
 
 
-class Verb:
+class Verb(registry.KernelTable):
     """A function that dispatches on the class of its first argument, in Python and in compiled code alike."""
 
     def __init__(self, stub, compiled=True, inner=False):
@@ -184,6 +194,8 @@ class Verb:
         self._serving = {}  # and its kernel, which every call from Python asks for
         self._python_only = set()
         self._resolved = set()
+        self._owner = None if is_library(stub) else self  # a user's verb has kernels to check for any subject
+        self._inert_types = registry.inert_types if self._owner is None else ()
         signature = inspect.signature(stub)
         compiled_parameters = [p for p in signature.parameters.values() if p.kind is not p.KEYWORD_ONLY]
         self._compiled_signature = signature.replace(parameters=compiled_parameters)
@@ -197,10 +209,14 @@ class Verb:
                 bound = self._compiled_signature.bind(*args, **kwargs)
                 bound.apply_defaults()
                 args = bound.args
+            if type(args[0]) not in self._inert_types and check.outermost.get() is None:
+                return check.call_checked(self, args, {}, self._owner)
             kernel = self.kernel(args[0])
             return (kernel if _stays_compiled(*args) else plain(kernel))(*args, *self._defaults[len(args) :])
         try:
-            return self._stub(*args, **kwargs)
+            if args and (type(args[0]) in self._inert_types or not self._owner and check.is_settled(args[0])):
+                return self._stub(*args, **kwargs)
+            return check.call_checked(self._stub, args, kwargs, self._owner)
         except NumbaError as error:
             raise explain_failure(given_name(type(args[0])) if args else self.__name__, error) from error
 
@@ -220,21 +236,33 @@ class Verb:
         _tell_apart(cls)
 
         def add(function):
-            if cls in self._resolved:
+            # The library's kernels also create its classes, so their argument types do not show which ones use this.
+            is_shared = cls is object or is_library(cls)
+            if cls in self._resolved and is_shared and is_library(self._kernels[cls]):
                 raise ValueError(
                     f"{self.__name__}.register: compiled code already uses the old {self.__name__} of {given_name(cls)}; "
-                    f"define the class {given_name(cls)} again (run its cell) and then register"
+                    f"derive a class of your own from {given_name(cls)}, and register for that"
                 )
             taken = plain(function) is not function or not compiled
-            self._kernels[cls] = function if taken else jit(function, inner=self._inner)
-            self._found.clear()
-            self._serving.clear()
+            self.set_kernel(cls, function if taken else jit(function, inner=self._inner), compiled)
             if not hasattr(function, "py_func"):
                 function.py_func = function  # so that `py_func` is its source, compiled or not
-            self._python_only.discard(cls) if compiled else self._python_only.add(cls)
             return self._kernels[cls]
 
         return add
+
+    def set_kernel(self, cls, kernel, compiled=True):
+        """Store the kernel for a class as it is; None removes it."""
+        if kernel is None:
+            self._kernels.pop(cls, None)
+        else:
+            self._kernels[cls] = kernel
+        if is_jitted(kernel):
+            kernel.is_kernel = True
+        self._found.clear()
+        self._serving.clear()
+        self._python_only.discard(cls) if compiled else self._python_only.add(cls)
+        registry.note_kernel(self, cls, kernel, compiled)
 
     def kernel(self, subject):
         """The function that serves the class of `subject` (an instance)."""

@@ -30,6 +30,9 @@ class _VerbType(types.Callable, types.Dummy):
             for name, parameter in signature.parameters.items()
         ]
         found = numba.typeof(kernel).get_call_type(context, every, {})
+        if found and len(found.args) > len(every):  # the kernel has further parameters, with defaults
+            further = list(found.pysig.parameters.values())[len(every) :]
+            signature = signature.replace(parameters=[*signature.parameters.values(), *further])
         return found and found.replace(pysig=signature)
 
     def get_call_signatures(self) -> Any:

@@ -75,6 +75,25 @@ FEATURES = {
             "numba.core.types:Callable.get_impl_key",
         ),
     ),
+    "edits": Feature(
+        "a compiled class has to be defined again after an edit",
+        (
+            "dispatcher:_cache",
+            "dispatcher:_can_compile",
+            "dispatcher:_clear",
+            "dispatcher:_compiler._failed_cache",
+            "dispatcher:_compiler.pipeline_class",
+            "dispatcher:_reduce_class",
+            "dispatcher:add_overload",
+            "dispatcher:func_code",
+            "dispatcher:targetoptions",
+            "dispatcher:typingctx._remove_global",
+            "numba.core.compiler_lock:global_compiler_lock",
+            "numba.core.typing.templates:builtin_registry",
+            "template:_impl_cache",
+            "template:_overload_func",
+        ),
+    ),
     "shapes": Feature("slice assignments take longer to compile", ("numba.np.arrayobj:raise_with_shape_context",)),
     "borrowing": Feature("hot loops count references to arrays", ("array:meminfo",)),
     "fingerprints": Feature("each run takes longer to start", ("numba._dispatcher:compute_fingerprint",)),
@@ -113,7 +132,7 @@ def _exists(name: str) -> bool:
     try:
         # Statically, because reading a library's properties would compile it.
         inspect.getattr_static(functools.reduce(getattr, parents, _find_owner(owner)), attribute)
-    except (AttributeError, ImportError):
+    except (AttributeError, ImportError, TypeError):
         return False
     return True
 
@@ -126,6 +145,9 @@ def _find_owner(owner: str) -> Any:
             return numba.njit(lambda: None)
         case "library":
             return _find_owner("dispatcher").targetctx.codegen().create_library("probe")
+        case "template":
+            templates = importlib.import_module("numba.core.typing.templates")
+            return templates.make_overload_template(len, lambda: None, {}, strict=False, inline="never")
         case "array":
             model = _find_owner("dispatcher").targetctx.data_model_manager.lookup(numba.float64[::1])
             return type("Array", (), dict.fromkeys(model._fields))

@@ -8,6 +8,7 @@ import numpy as np
 
 from .. import _checks
 from .._jit._generic import _unchecked
+from .._jit.edits.check import refresh
 
 
 def call_scalar(function: Callable[..., Any], name: str, x: np.ndarray) -> float:
@@ -31,6 +32,7 @@ def call_vector(function: Callable[..., Any], name: str, x: np.ndarray, *more: A
 
 
 def _call(function: Callable[..., Any], name: str, x: np.ndarray, *more: Any) -> Any:
+    refresh(function)  # it may call a compiled helper
     token = _unchecked.set(False)  # runs switch off dqlab's argument checks and defaults, which user code relies on
     try:
         # A copy rather than a read-only view: torch.from_numpy ignores the flag, and updates in place are harmless.

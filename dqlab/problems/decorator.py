@@ -11,6 +11,7 @@ import numpy as np
 from .._jit._arrays import copy_to
 from .._jit._generic import Verb, given_name, jit, plain
 from .._jit.constructors import prefer_constructor
+from .._jit.edits.registry import follow_members
 from ..streams import key
 from .callbacks import call_scalar, call_vector
 from .decentralised import (
@@ -103,6 +104,8 @@ def problem(cls: type | None = None, *, compiled: bool = True) -> Any:
         verb.register(cls, compiled)(function)
     _add_attributes(cls, count)
     prefer_constructor(cls)
+    names = ["workers", "nodes", *(verb.__name__ for verb in VERBS)]
+    follow_members(cls, names, functools.partial(problem, cls, compiled=compiled))
     return cls
 
 

@@ -6,6 +6,7 @@ import numpy as np
 
 from .. import _checks
 from .._jit._generic import jit
+from .._jit.edits.check import refresh
 from ..networks import mix_neighbours
 from ..networks.mixing import checked_mixing
 from .decentralised import node_gradients, node_values
@@ -149,6 +150,7 @@ def add_disagreement(mixing, X, out):
 
 def _minimiser(penalty):
     """x*_alpha, with its certificate."""
+    refresh(penalty)  # the kernel is called without its generic function
     problem, kernel = penalty.problem, gradient.kernel(penalty)
     if isinstance(problem, DecentralisedQuadratics):
         own = penalty.alpha * problem.curvatures

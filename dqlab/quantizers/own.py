@@ -7,6 +7,7 @@ from typing import Any
 
 from .._jit._generic import Verb, register_methods
 from .._jit.constructors import enforce_constructor
+from .._jit.edits.registry import follow_members
 from . import blocks, covering, domains, framing, masks, moments, rows, ternary, verbs
 
 VERBS = tuple(
@@ -105,6 +106,8 @@ def quantizer(cls: type | None = None, *, compiled: bool = True) -> Any:
         domains.overflows.register(cls, False)(is_outside)  # the default is compiled, and cannot call this `inside`
     if framing.needs_framing(cls):
         framing.register_framing(cls, compiled)
+    names = ["floats", "max_length", "tail", *(verb.__name__ for verb in VERBS)]
+    follow_members(cls, names, functools.partial(quantizer, cls, compiled=compiled))
     return cls
 
 

@@ -314,7 +314,7 @@ def test_compiled_code_takes_named_tuples_only():
         dqq.encode.register(Ordinary)(lambda quantizer, u, scale, rng, shared: u)
 
 
-def test_a_kernel_in_use_is_not_replaced_silently():
+def test_a_kernel_in_use_can_be_replaced():
     class Cells(NamedTuple):
         dim: int
 
@@ -331,11 +331,12 @@ def test_a_kernel_in_use_is_not_replaced_silently():
         return dqq.encode(quantizer, u).sum()
 
     assert use(Cells(2), np.zeros(2)) == 2
-    with pytest.raises(ValueError, match="define the class Cells again"):
 
-        @dqq.encode.register(Cells)
-        def _(quantizer, u, scale, rng, shared):
-            return u.astype(np.int64)
+    @dqq.encode.register(Cells)
+    def _(quantizer, u, scale, rng, shared):
+        return u.astype(np.int64)
+
+    assert use(Cells(2), np.zeros(2)) == 0
 
 
 def test_streams_depend_on_seed_and_key_alone():

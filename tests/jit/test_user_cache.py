@@ -235,6 +235,23 @@ if VERSION == 1:
 helpers.weigh.register(Late)(lambda box: 2)
 report("late registration", dq.jit(lambda box: helpers.call_weigh(box)), Late(0))
 
+OFFSET = VERSION
+offset = dq.jit(lambda: OFFSET)
+offset()
+OFFSET = 2
+between = dq.jit(lambda: offset())
+report("unchecked caller", numba.njit(lambda: between()))
+report("after an unchecked caller", between)
+
+@numba.njit(cache=True)
+def cached_by_numba():
+    return LEVEL
+
+LEVEL = VERSION
+cached_by_numba()
+LEVEL = 2
+report("numba's cache", dq.jit(lambda: cached_by_numba()))
+
 import edited
 Path("edited.py").write_text(Path("edited.py").read_text().replace("1", "2"))
 report("edited after import", edited.get)
@@ -246,7 +263,7 @@ report("reloaded", edited.get)
 def test_what_a_process_froze_earlier_does_not_reach_the_next(tmp_path):
     modules = {"helpers": HELPERS, "edited": "import dqlab as dq\nget = dq.jit(lambda: EDIT)"}
     values, _ = run_script(tmp_path, HISTORIES, **modules)
-    assert values == dict.fromkeys(values, 1) | {"reloaded": 2}
+    assert values == dict.fromkeys(values, 2) | {"edited after import": 1, "unchecked caller": 1}
     assert run_script(tmp_path, HISTORIES, 2, **modules)[0] == dict.fromkeys(values, 2)
 
 
@@ -318,17 +335,15 @@ class Box(NamedTuple):
 
 weigh.register(Box)(lambda box: 2)
 report("weigh", call_weigh, Box(0))
-try:
-    weigh.register(Box)(lambda box: 3)
-except ValueError as error:
-    report("refused", lambda: 2 * ("already uses the old weigh" in str(error)))
+weigh.register(Box)(lambda box: 3)
+report("replaced", lambda: call_weigh(Box(0)) - 1)
 """
 
 
 def test_cells_can_be_run_again_with_a_warm_cache_as_with_a_cold_one(tmp_path):
     cold, _ = run_script(tmp_path, RERUN, helpers=HELPERS)
     warm, compiled = run_script(tmp_path, RERUN, 2, helpers=HELPERS)
-    assert cold == warm == dict.fromkeys(["attempt 0", "attempt 1", "new caller", "weigh", "refused"], 2)
+    assert cold == warm == dict.fromkeys(["attempt 0", "attempt 1", "new caller", "weigh", "replaced"], 2)
     assert compiled == {"new caller"}
 
 
@@ -349,20 +364,3 @@ def test_a_deleted_module_a_damaged_file_and_an_unwritable_cache_cost_only_time(
     (tmp_path / "cache").rename(tmp_path / "removed")
     (tmp_path / "cache").touch()  # permissions would not stop root
     assert run_script(tmp_path, MOVED.format("new")) == expected
-
-
-def test_a_global_that_changes_under_a_compiled_helper_is_reported_once(tmp_path):
-    source = """
-import warnings
-FACTOR = 1.0
-helper = dq.jit(lambda x: x * FACTOR)
-callers = [dq.jit(lambda x: helper(x)), dq.jit(lambda x: helper(x) + 1), dq.jit(lambda x: helper(x) + 2)]
-for index, caller in enumerate(callers):
-    with warnings.catch_warnings(record=True) as caught:
-        warnings.simplefilter("always")
-        caller(1.0)
-    results[index] = {"value": sum("may keep the old" in str(one.message) for one in caught), "compiled": False}
-    FACTOR = 5.0
-"""
-    values, _ = run_script(tmp_path, source)
-    assert list(values.values()) == [0, 1, 0]

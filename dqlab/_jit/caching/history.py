@@ -1,7 +1,8 @@
 """Detect when the past of a process makes its machine code differ from what a digest describes.
 
-numba freezes a function's globals when it first compiles it. If a cell then changes a constant or redefines a helper,
-new callers still get the old machine code, which must not be cached under the digest of the new values.
+numba freezes a function's globals when it first compiles it. `_jit.edits` discards such code after an edit, but does not
+see a caller under ``numba.njit``, or a change in dqlab itself. New callers then still get the old machine code, which
+must not be cached under the digest of the new values.
 """
 
 import functools
@@ -10,8 +11,7 @@ import operator
 from collections.abc import Hashable
 from typing import Any
 
-from ... import _checks
-from .values import Description, is_library
+from .values import Description
 
 # None once it has changed. The keys must stay alive: equal functions share one loaded kernel, which numba would
 # unregister as soon as either was collected.
@@ -39,14 +39,14 @@ def is_dispatcher_unchanged(dispatcher: Any, description: Description) -> bool:
         return False  # numba's own cache ignores edits in other files
     if any(result.fndesc.uid < LOWEST_NUMBER for result in dispatcher.overloads.values()):
         return False
-    was_known = _first_seen.get(dispatcher) is not None
-    unchanged = is_unchanged(dispatcher, description)
-    if was_known and not unchanged and not is_library(dispatcher):
-        _checks.warn(
-            f"{dispatcher.py_func.__qualname__}: a global value or a helper that it uses has changed since its first "
-            "use, and compiled code may keep the old one. Define the function again, or pass the value as an argument"
-        )
-    return unchanged
+    return is_unchanged(dispatcher, description)
+
+
+def forget(unit: object) -> None:
+    """Start afresh with a function or a class, after all machine code that depends on it was discarded."""
+    for key in list(_first_seen):
+        if key is unit or (isinstance(key, tuple) and unit in key):
+            del _first_seen[key]
 
 
 def is_numba_extended() -> bool:

@@ -83,7 +83,7 @@ class KernelCache:
             return [], reach
         made_by = [_FORMAT, *wheel.list_compiler_versions().values()]
         made_by += [str(getattr(config, name, None)) for name in _SETTINGS]
-        made_by += filter(features.has, features.FEATURES)
+        made_by += [name for name in features.FEATURES if features.has(name) and name != "edits"]  # it changes no code
         prefix = USER_PREFIX if reach.has_user_code else ""
         function = re.sub(r"[^\w.]", "", name_of(self._dispatcher.py_func), flags=re.ASCII)[:_LONGEST_NAME]
         names = []

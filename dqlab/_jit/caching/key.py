@@ -25,6 +25,11 @@ def declare_attribute(function: Callable[..., Any], name: str) -> None:
     _ATTRIBUTES[function] = name
 
 
+def list_declared_attributes() -> Iterable[tuple[Callable[..., Any], str]]:
+    """The arguments of all calls of `declare_attribute`."""
+    return _ATTRIBUTES.items()
+
+
 class Reach:
     """Everything that can be reached from a compiled function and the types of its arguments.
 

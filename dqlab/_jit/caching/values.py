@@ -75,7 +75,7 @@ class Description:
     def add_type(self, numba_type: types.Type) -> None:
         """Describe a numba type, with the classes inside it: its name gives only theirs."""
         self.texts.append(str(numba_type))
-        for part in _walk_type(numba_type):
+        for part in walk_type(numba_type):
             if is_library(type(part)) and hasattr(part, "source"):
                 self.texts.append(part.source)
             elif isinstance(part, _TYPES_WITH_CODE) or _find_package(type(part)) != "numba":
@@ -115,6 +115,7 @@ class Description:
             self.is_complete = False
         else:
             self.texts.append(hashlib.blake2b(array.tobytes(), digest_size=16).hexdigest())
+            self.is_complete &= array.flags.forc  # numba compiles the address of a strided view too
 
     def _has_description(self, value: Any) -> bool:
         # A user's plain function has none: what numba compiles in its place is registered elsewhere.
@@ -184,14 +185,14 @@ def _follow_modules(value: Any, attributes: list[str]) -> Any:
     return value
 
 
-def _walk_type(numba_type: types.Type) -> Iterator[types.Type]:
+def walk_type(numba_type: types.Type) -> Iterator[types.Type]:
     """A numba type, and those of its elements."""
     yield numba_type
     fields = getattr(numba_type, "types", ())  # of a tuple
     parts = fields or [getattr(numba_type, name, None) for name in ("dtype", "type", "key_type", "value_type")]
     for part in [*parts, getattr(numba_type, "tag", None)]:
         if isinstance(part, types.Type) and part is not numba_type:
-            yield from _walk_type(part)
+            yield from walk_type(part)
 
 
 def _format_option(value: object) -> str:

@@ -11,6 +11,7 @@ import numpy as np
 
 from ... import _checks
 from ..._jit._generic import given_name
+from ..._jit.edits.check import call_checked
 from ...networks import Mixing
 from ...protocols import Method, Problem, Quantizer
 from ...quantizers.verbs import encode
@@ -182,7 +183,7 @@ def run(
     if inspect.isfunction(chosen):
         finished = run_function(chosen, problem, quantizer, most, seed, controls, options)
     elif first.has(chosen) and step.has(chosen):
-        finished = run_class(chosen, problem, quantizer, most, seed, controls, options)  # type: ignore[arg-type]
+        finished = call_checked(run_class, (chosen, problem, quantizer, most, seed, controls, options), {})
     else:
         raise TypeError(f"method: expected an instance of a class with @dqlab.method, or a function, got {chosen!r}")
     if most != steps and finished.steps == most:

@@ -3,6 +3,7 @@
 from numba.core.errors import NumbaError
 
 from ..._jit._generic import plain, unchecked
+from ..._jit.edits.check import call_checked
 from ..._jit.errors import explain_failure
 
 
@@ -13,7 +14,7 @@ def call_box(box, compiled, *arguments, name=None):
     """
     if not compiled:
         with unchecked():
-            return plain(box)(*arguments)
+            return call_checked(plain(box), arguments, {})
     try:
         return box(*arguments)
     except NumbaError as error:

@@ -8,6 +8,7 @@ from typing import Any
 from ..._jit._borrowing import borrowed
 from ..._jit._generic import generic, jit, register_methods
 from ..._jit.constructors import enforce_constructor
+from ..._jit.edits.registry import follow_members
 from ..._jit.signals import START, poll_signals
 from ..._jit.tags import add_tag
 from .options.parameters import register_checks
@@ -109,4 +110,5 @@ def method(cls: type | None = None, *, compiled: bool = True) -> Any:
     enforce_constructor(cls)
     if cls.__module__.startswith("dqlab."):  # in a user's class the same names may have other ranges
         register_checks(cls)
+    follow_members(cls, ("first", "step", "code_alone"), functools.partial(method, cls, compiled=compiled))
     return cls

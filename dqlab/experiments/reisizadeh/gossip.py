@@ -7,6 +7,7 @@ import numpy as np
 from ... import _checks
 from ..._jit._arrays import copy_rows, copy_to
 from ..._jit._generic import jit, plain, unchecked
+from ..._jit.edits.check import call_checked
 from ...quantizers import Identity, encode, nbits, quantize
 from ...streams import stream
 
@@ -135,5 +136,5 @@ def noisy_gossip(X0, W, noise, quantizer, *, steps, epsilon=1.0, trials=1, seed=
             noisy_gossip_box(*arguments, *results)
         else:
             with unchecked():
-                plain(noisy_gossip_box)(*arguments, *results)
+                call_checked(plain(noisy_gossip_box), (*arguments, *results), {})
     return GossipTrials(consensus, drift, noises, final, nodes * int(nbits(quantizer)) * np.arange(steps + 1))
