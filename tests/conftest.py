@@ -19,6 +19,8 @@ if str(ROOT) not in sys.path:
 sys.path.insert(0, str(ROOT / "book" / "_ext"))
 os.environ["DQLAB_OFFLINE"] = "1"  # notebooks and other subprocesses inherit it
 
+collect_ignore = ["compat/stored"]  # nbval would execute the students' notebooks among these samples
+
 passed, not_passed, graders, seconds = set(), {}, [], Counter()
 usual_seconds = Counter()  # without exhaustive tests, as CI runs a file
 
