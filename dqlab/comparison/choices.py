@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from ..lab.results import Sweep
-from ..lab.store.manifests import CHOICES, FORMAT
+from ..lab.store.manifests import CHOICES
 
 KEY = "tuning"  # in the metadata of a sweep
 FIELDS = ("stepsizes", "multipliers", "edges", "settings")
@@ -28,7 +28,7 @@ def note_choices(fields: Mapping[str, Any]) -> dict[str, object]:
 def read_choices(trials: Sweep, path: Path | str) -> dict[str, Any]:
     """The fields that `note_choices` saved."""
     file = Path(path, CHOICES)
-    has_file = trials.meta.get("format", 1) < FORMAT and file.is_file()
+    has_file = trials.meta.get("format", 1) in (1, 2) and file.is_file()
     choices = json.loads(file.read_text(encoding="utf-8")) if has_file else trials.meta.get(KEY, {})
     return {name: choices.get(name, {}) for name in FIELDS}
 

@@ -22,11 +22,13 @@ from .. import _checks, streams
 from .._provenance.sources import SOURCE_DIGEST, Search
 from .fingerprint import fingerprint, qualified_name, state, versions
 from .grids import expand_grid
+from .identity.definitions import refresh_compiled
 from .loaded_code import OtherSources
+from .precision import describe_precision
 from .results import Failure, Sweep, frame_of, rows_to_text, scalar
 from .store import FORMAT, Store, canonical
 from .store.cache import POLICIES, Stage, open_cache
-from .store.keys import Describer
+from .store.keys import PRECISION, Describer
 from .store.manifests import extract_meta
 from .threads import Planner, keep_torch_on_one_thread, limit_torch_threads, run_cells
 
@@ -40,6 +42,10 @@ __dir__ = [name for name in __all__ if name not in _RELEASED].copy  # what tab c
 
 _IN_PROCESS = (None, "threading", "sequential")  # backends whose workers share the memory of this process
 _IMPORT_ID = uuid.uuid4().hex
+_SHARED_GENERATOR = (
+    "With a store or workers, trials that draw from it start from the same state, and repeat each other. "
+    'Draw from the trial\'s stream instead, as in stream("noise").normal()'
+)
 
 
 class TrialStream(NamedTuple):
@@ -106,7 +112,8 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
     ImportError
         If ``backend="dask"`` and ``dask[distributed]`` is not installed.
     dqlab.lab.loaded_code.OtherSources
-        If a worker has other sources, or another version of NumPy, SciPy or numba, than this process.
+        If a worker has other sources, or another version of NumPy, SciPy or numba, than this process; or
+        another value of a module's variable that cannot be sent to it.
     ConnectionError
         If the connection to the Dask scheduler is lost.
 
@@ -165,16 +172,18 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
     }
     if store is None:
         describer = Describer()
-        meta = request | _describe_code(describer, trial, objects)
-        modules = None if backend in _IN_PROCESS else _find_reached(describer, trial, cells)["modules"]
+        meta = request | _describe_code(describer, describer.fingerprint, trial, objects)
+        shared = None
+        if backend not in _IN_PROCESS:
+            shared = _find_reached(describer, trial, cells)["modules"], _inspect_state(describer, trial, cells)
         work = [(params, arguments, k) for params, arguments in cells for k in range(trials)]
-        with closing(run(work, range(len(work)), modules)) as finished:
+        with closing(run(work, range(len(work)), shared)) as finished:
             outcomes = {i: (text and json.loads(text), error) for i, text, error in finished}
         rows, errors = zip(*(outcomes[i] for i in range(len(work))), strict=True)
     else:
         stage = store if isinstance(store, Stage) else Stage(store)
         with open_cache(stage.cache, changed) as cache:
-            request |= _describe_code(cache.describer, trial, objects)
+            request |= _describe_code(cache.describer, cache.describer.identify, trial, objects)
             request["reached"] = _find_reached(cache.describer, trial, cells)
             meta, work, rows, errors = _fill_store(cache, stage, request, trial, cells, run)
     failures = [Failure(params, k, error) for (params, _, k), error in zip(work, errors, strict=True) if error]
@@ -183,13 +192,24 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
     return Sweep(frame_of(names, work, rows), meta, failures)
 
 
-def _describe_code(describer, trial, objects):
-    """The fingerprints of the trial and of the labelled objects, and the versions."""
-    digests = {
-        name: {label: describer.describe(value).digests.released for label, value in values.items()}
-        for name, values in objects.items()
-    }
-    return {"code": describer.describe(trial).digests.released, "objects": digests, "versions": describer.versions}
+def _describe_code(describer, digest, trial, objects):
+    """The digests of the trial and of the labelled objects, the versions, and any unusual precision."""
+    digests = {name: {label: digest(value) for label, value in values.items()} for name, values in objects.items()}
+    found = {"code": digest(trial), "objects": digests, "versions": describer.versions}
+    if precision := describe_precision():
+        found[PRECISION] = precision
+    return found
+
+
+def _inspect_state(describer, trial, cells):
+    """Warn of generators that the trials share, and return the variables that they read in the user's modules."""
+    values = [("trial", trial), *(pair for _, arguments in cells for pair in arguments.items())]
+    walks = {describer.describe(value).walk: name for name, value in values}
+    for walk, name in walks.items():
+        if walk.generators:
+            _checks.warn(f"{name}: {walk.generators[0]} holds a random generator. {_SHARED_GENERATOR}")
+            break
+    return {variable: value for walk in walks for variable, value in walk.variables.items()}
 
 
 def _find_reached(describer, trial, cells):
@@ -208,8 +228,9 @@ def _fill_store(cache, stage, request, trial, cells, run):
         if rows[slot.file] is None:
             missing.setdefault(slot.file, i)
     modules = {name for _, key in keys for name in key.code["reached"]["modules"]}
+    shared = sorted(modules), _inspect_state(cache.describer, trial, resolved)
     errors = {}
-    with closing(run(work, list(missing.values()), sorted(modules))) as outcomes:
+    with closing(run(work, list(missing.values()), shared)) as outcomes:
         for i, text, error in outcomes:
             if error is None:
                 cache.write(slots[i], text)
@@ -256,7 +277,7 @@ def _parallel(backend, jobs):
     return {"backend": backend, "n_jobs": -1 if jobs is None else jobs}
 
 
-def _run(parallel, trial, seed, work, missing, modules, progress):
+def _run(parallel, trial, seed, work, missing, shared, progress):
     """Run the missing cells; yields (index, rows as JSON text, None) or (index, None, traceback) as they end."""
     from tqdm.auto import tqdm
 
@@ -267,7 +288,7 @@ def _run(parallel, trial, seed, work, missing, modules, progress):
         leave=False,
         disable=None if progress else True,
     )
-    outcomes = _dispatch(parallel["backend"], parallel["n_jobs"], trial, seed, work, missing, modules)
+    outcomes = _dispatch(parallel["backend"], parallel["n_jobs"], trial, seed, work, missing, shared)
     with bar, _algebra_on_one_thread(), limit_torch_threads(), closing(outcomes):
         for i, text, error in outcomes:
             if isinstance(error, OtherSources):
@@ -276,11 +297,11 @@ def _run(parallel, trial, seed, work, missing, modules, progress):
             yield i, text, error
 
 
-def _dispatch(backend, jobs, trial, seed, work, missing, modules):
+def _dispatch(backend, jobs, trial, seed, work, missing, shared):
     """Choose the runner for `backend`; returns its generator of outcomes."""
     from .processes import run_in_processes, run_tasks
 
-    pack = None if backend in _IN_PROCESS else _build_packer(trial, modules, backend)
+    pack = None if backend in _IN_PROCESS else _build_packer(trial, *shared, backend)
 
     def bind(i):
         return functools.partial(_run_cell, i, stream=TrialStream(seed, work[i][2]), parent=_identify_process())
@@ -303,11 +324,11 @@ def _dispatch(backend, jobs, trial, seed, work, missing, modules):
     return run_tasks(map(build_task, missing), backend, jobs)
 
 
-def _build_packer(trial, modules, backend):
+def _build_packer(trial, modules, variables, backend):
     """A function that packs the trial with a cell's arguments for another process."""
     from .pickling import Packer, renew_workers
 
-    packer, parcels = Packer(modules), {}
+    packer, parcels = Packer(modules, variables), {}
     if backend == "loky":
         renew_workers(packer.loaded)
 
@@ -335,6 +356,7 @@ def _run_cell(i, load, stream, parent):
         trial, *_, arguments = load()
         if in_worker:
             keep_torch_on_one_thread()  # only now, because loading may have imported it
+        refresh_compiled(trial, *arguments.values())
         return i, rows_to_text(trial(stream, **arguments), arguments), None
     except OtherSources as error:
         return i, None, error

@@ -61,7 +61,8 @@ def fingerprint(subject, search=None):
     """Digest of a function or value with everything that it reaches in its notebook or script.
 
     It covers a function's bytecode, constants, defaults, closure and the globals that it reads. So it changes with a helper in another notebook
-    cell, but not with a comment. Functions of dqlab and of installed packages count by name only.
+    cell, but not with a comment. Functions of dqlab and of installed packages count by name only, even closures, and some attributes of classes
+    do not count. Stores use a more complete digest.
 
     Parameters
     ----------

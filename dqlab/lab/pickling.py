@@ -10,11 +10,12 @@ import importlib
 import io
 import itertools
 import operator
+import os
 import pickle
 import sys
 import threading
 import uuid
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 import cloudpickle
@@ -22,12 +23,27 @@ import numpy as np
 
 from .._jit._generic import Verb, build_dispatcher, for_python  # noqa: F401  (for_python was released here)
 from .._jit.pickling import read_definition
-from .fingerprint import fingerprint, registered_verbs
+from .fingerprint import registered_verbs
+from .identity.names import is_library
+from .identity.walker import Variable, Walker
 from .loaded_code import Loaded, OtherSources, loaded, others, read_numeric_versions
+from .precision import read_precision, set_precision
+from .variables import Receiver, pack_variables
 
 # One thread of a worker compares the modules and the rest reuse its answer: a module that a faster thread is still
 # importing would look edited.
 _checking = threading.Lock()
+_receiver = Receiver()
+_LOCKS = {type(threading.Lock()): threading.Lock, type(threading.RLock()): threading.RLock}
+_IMPORT_ID = uuid.uuid4().hex
+
+
+class Caller(NamedTuple):
+    """The process that has packed a parcel."""
+
+    process: tuple[str, int]
+    precision: dict[str, str]
+    has_variables: bool  # they are the last of the parcel's arrays
 
 
 class Registration(NamedTuple):
@@ -48,17 +64,32 @@ class Parcel(NamedTuple):
     arrays: list[np.ndarray]
     loaded: Loaded
     versions: tuple[tuple[str, str], ...] = ()
+    caller: Caller | None = None
 
     def open(self) -> Any:
         """Unpack the value, in any process; raises :class:`dqlab.lab.loaded_code.OtherSources` if this process would run different code."""
         _check_versions(self.versions)
+        caller = self.caller
+        if caller and caller.process == (_IMPORT_ID, os.getpid()):  # a thread shares the caller's state
+            caller = None
         with _checking:
+            if caller:
+                set_precision(caller.precision)  # or JAX would round the arrays that it loads
+            if caller and caller.has_variables:
+                _receiver.receive(self.arrays[-1])
+                set_precision(caller.precision)  # an imported module may have set its own
             names = others(self.loaded)
         if names:
             raise OtherSources(
                 f"backend: a worker runs another state of {', '.join(names)} than this process. Give it the same sources and "
                 "restart it (with Dask: client.restart())"
             )
+        value = self._load()
+        if caller:
+            set_precision(caller.precision)
+        return value
+
+    def _load(self) -> Any:
         unpickler = pickle.Unpickler(io.BytesIO(self.data), buffers=self.arrays)
         value, *later = [unpickler.load() for _ in range(self.parts)]
         # Register only after all verbs, classes and kernels are complete, since they refer to each other.
@@ -84,6 +115,8 @@ class Packer:
     ----------
     modules : iterable of str
         The modules that have to be the same in the other process.
+    variables : dict, optional
+        The values of these modules that the other process has to take over.
 
     Examples
     --------
@@ -91,21 +124,29 @@ class Packer:
     (<built-in function len>, [1, 2])
     """
 
-    def __init__(self, modules: Iterable[str] = ()) -> None:
+    def __init__(self, modules: Iterable[str] = (), variables: Mapping[Variable, object] | None = None) -> None:
         self.loaded = loaded(modules)
         self._verbs = registered_verbs()
         self._arrays: dict[tuple[int, int], np.ndarray] = {}
         self._states: dict[int, str] = {}
+        self._caller = Caller((_IMPORT_ID, os.getpid()), read_precision(), bool(variables))
+        self._variables = []
+        if variables:
+            self._variables = [pack_variables(variables, lambda value: self._dump(value, _VariablePickler)._load)]
 
     def pack(self, value: Any) -> Parcel:
         """`value` as a parcel."""
+        parcel = self._dump(value, _Pickler)
+        return parcel._replace(arrays=parcel.arrays + self._variables, caller=self._caller)
+
+    def _dump(self, value: object, kind: type[_Pickler]) -> Parcel:
         file, arrays = io.BytesIO(), []
 
         def beside(buffer: Any) -> None:
             array = np.frombuffer(buffer.raw(), np.uint8)
             arrays.append(self._arrays.setdefault((array.ctypes.data, array.size), array))
 
-        pickler = _Pickler(file, self, beside)
+        pickler = kind(file, self, beside)
         pickler.dump(value)
         parts = 1
         while pickler.met:  # kernels may refer to further classes
@@ -117,8 +158,8 @@ class Packer:
     def state_of(self, function: Any) -> str:
         """A text that changes whenever the function, or anything that it reaches, does."""
         if id(function) not in self._states:
-            options = getattr(function, "targetoptions", {})
-            self._states[id(function)] = fingerprint((function, sorted((name, repr(v)) for name, v in options.items())))
+            walk = Walker(self._verbs).add(function)
+            self._states[id(function)] = uuid.uuid4().hex if walk.failure else walk.whole
         return self._states[id(function)]
 
     def _registrations(self, met: type | Verb) -> Iterator[Registration]:
@@ -128,7 +169,10 @@ class Packer:
         for verb in [met] if isinstance(met, Verb) else self._verbs:
             for subject in met.classes if isinstance(met, Verb) else [met]:
                 kernel = verb._kernels.get(subject)
-                if kernel is not None and not kernel.__module__.startswith("dqlab."):
+                if kernel is None:
+                    continue
+                # A decorator also gives a user's class some of dqlab's kernels, as for a quantizer with `floats`.
+                if not kernel.__module__.startswith("dqlab.") or not is_library(subject.__module__):
                     yield Registration(verb, subject, kernel, subject not in verb._python_only, self.state_of(kernel))
 
 
@@ -147,6 +191,13 @@ class _Pickler(cloudpickle.Pickler):
         if isinstance(value, (Verb, type)):
             self.met.append(value)
         return (_verb, (_name_of(value),)) if isinstance(value, Verb) else super().reducer_override(value)
+
+
+class _VariablePickler(_Pickler):
+    """A lock in a module's variable arrives as a new one, as it would from the worker's own import."""
+
+    def reducer_override(self, value: object) -> object:
+        return (_LOCKS[type(value)], ()) if type(value) in _LOCKS else super().reducer_override(value)
 
 
 def _place(value: Any) -> tuple[str, str] | None:

@@ -741,7 +741,8 @@ def test_fingerprint_refuses_what_it_cannot_read():
 
     generator = (i for i in range(3))
     with pytest.raises(TypeError, match="generator that cannot be pickled"):
-        quiet(trial, {}, trials=1, seed=0)
+        fingerprint(trial)
+    assert quiet(trial, {}, trials=1, seed=0).frame.n.tolist() == [3]
 
 
 def test_names_behind_wrappers():

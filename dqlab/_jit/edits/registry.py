@@ -12,6 +12,7 @@ from types import FunctionType
 
 import numpy as np
 
+from ..caching.classes import is_importable
 from ..caching.values import is_library
 
 Kernel = Callable[..., object]
@@ -90,7 +91,7 @@ class Members:
             return
         with self._lock:
             sources = self._sources.items()
-            replaced = [name for name, old in sources if not _is_same(old, getattr(self._cls, name, None))]
+            replaced = [name for name, old in sources if not _is_same(self._cls, old, getattr(self._cls, name, None))]
             if replaced:
                 self._decorate_again(replaced)
             self.functions = list(self._find_functions())
@@ -139,14 +140,15 @@ def _unwrap(member: object) -> object:
     return member.__func__ if isinstance(member, (staticmethod, classmethod)) else member
 
 
-def _is_same(old: object, new: object) -> bool:
+def _is_same(cls: type, old: object, new: object) -> bool:
     """A class that returns from a worker gets copies of its members, with copies of their globals. That is no edit."""
     old = _unwrap(old)
     new = _unwrap(new)
     if old is new:
         return True
     if isinstance(old, FunctionType) and isinstance(new, FunctionType):
-        return old.__code__ == new.__code__ and old.__globals__ is not new.__globals__
+        is_copy = old.__code__ == new.__code__ and old.__globals__ is not new.__globals__
+        return is_copy and not is_importable(cls)  # an importable class travels by name
     if isinstance(old, (int, np.integer)):
         return type(old) is type(new) and bool(old == new)
     return type(old) is type(new) and not callable(old)  # the accessor of a field

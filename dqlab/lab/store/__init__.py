@@ -7,7 +7,8 @@
 
 A cell is never overwritten or deleted, and every file is written completely or not at all. Reading needs only a manifest
 and its cells (`manifests`). A request reuses a cell if it has the same key (`keys`, `cache`); `reasons` tells why not.
-Formats 1 and 2 named cells by their labels. Their files stay in place (`older`).
+Formats 1 and 2 named cells by their labels (`older`), and format 3 by less complete digests (`Key.former`). Their files
+stay in place.
 """
 
 from __future__ import annotations
@@ -81,4 +82,5 @@ class Store:
 def _build_key(request: Manifest, params: Params) -> Key:
     inputs = {name: canonical(request["objects"].get(name, {}).get(value, value)) for name, value in params.items()}
     code = {name: request[name] for name in _UNKNOWN} | {"definitions": {}}
-    return Key(inputs, digest_of(request["code"]), code, identify_code(code))
+    key = Key(inputs, digest_of(request["code"]), code, identify_code(code))
+    return key._replace(former=key)  # the caller's digests are the same in every format

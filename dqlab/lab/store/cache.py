@@ -86,6 +86,7 @@ class Cache:
         if self._changed == "refuse" and not stage.is_tuning and any(map(self.holds, self._shown)):
             check_request(self.folder, self._last, request)
         self._in_use.update(key.own for _, key in cells)
+        self._in_use.update(key.former.own for _, key in cells if key.former)
         comparer = Comparer(self._last, request)
         slots = []
         for params, key in cells:
@@ -97,12 +98,13 @@ class Cache:
                     continue
                 found = self._find_other_code(slot, request) or self._find_older(slot, request, trial_has_data)
                 if found is None:
-                    self._tally.computed["tuning" if stage.is_tuning else comparer.explain(params, trial, key)] += 1
+                    reason = "tuning" if stage.is_tuning else comparer.explain(params, trial, key)
+                    self._tally.computed[f"every time, since {key.failure}" if key.failure else reason] += 1
                 slots.append(slot if found is None else self._apply_policy(slot, found))
         manifest = request | (stage.notes or {}) | _index_slots(slots)
         if not stage.is_tuning:
             write_manifest(self.folder, manifest)
-            if self._had_results:
+            if self._had_results or any(key.failure for _, key in cells):
                 print(self._tally.write_line(self.folder), file=sys.stderr)
         return slots, manifest
 
@@ -134,6 +136,15 @@ class Cache:
         return file in self._shown, (self.folder / file).stat().st_mtime_ns
 
     def _find_older(self, slot: Slot, request: Manifest, trial_has_data: bool) -> Found | None:
+        """The same cell in formats 1 to 3, if their keys cover all its parameters."""
+        former = slot.key.former
+        if former is None:
+            return None
+        file = f"cells/{former.name_file(request['seed'], slot.trial)}"
+        if self.holds(file):
+            return Found(file, former.code, "")
+        if from_other_code := self._find_other_code(slot._replace(key=former), request):
+            return from_other_code
         found = self._older.find(request, slot.params, slot.trial, trial_has_data)
         if found is None:
             return None

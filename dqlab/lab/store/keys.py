@@ -2,22 +2,31 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
+import uuid
 from collections.abc import Callable, Iterable, Mapping
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-from ..._provenance.ast_summary import Names, digest_of
-from ..._provenance.bytecode import Uses
+from ..._provenance.ast_summary import digest_of
 from ..._provenance.sources import Search
 from ..fingerprint import Digests, compute_digests, qualified_name, registered_verbs, state, versions
+from ..identity.caches import find_outdated
+from ..identity.walker import Walker
+from ..precision import describe_precision
 from .files import canonical
 from .manifests import Manifest
+
+if TYPE_CHECKING:
+    from ..._jit._generic import Verb
 
 Arguments = Mapping[str, object]
 Reached = dict[str, dict[str, str]]  # the digests of "modules", and the versions of "packages"
 
 TRIAL = "trial"  # among the inputs: the trial function with the data that it reads. No parameter may have this name
 PROBLEM = "problem"
+PRECISION = "default precision"  # among the inputs and in a manifest, unless it is float32
+UNDESCRIBED = "undescribed"  # in a manifest, in place of a digest
 _LENGTH = 20  # hexadecimal digits of a digest in a file's name
 
 
@@ -28,6 +37,8 @@ class Key(NamedTuple):
     own: str  # the digest of the same with the user's functions and classes
     code: Manifest  # the definitions, modules and packages that are reached
     code_id: str
+    former: Key | None = None  # the key of format 3; None if formats 1 to 3 leave out a part
+    failure: str = ""  # why no other request can have this key
 
     def name_inputs(self, seed: int, trial: int) -> str:
         """The start of a file's name, which is the same for every state of the code."""
@@ -44,37 +55,14 @@ def identify_code(code: Manifest) -> str:
     return digest_of(canonical([code["code"], code["definitions"], code["reached"], python]))[:_LENGTH]
 
 
-class Roots:
-    """Where a search of the sources would start for one value.
-
-    It stands in for a `Search`. Searching is slow, and most values of a grid differ only in numbers.
-    """
-
-    def __init__(self) -> None:
-        self.steps: dict[str, Callable[[Search], None]] = {}  # by a text that is the same for equal steps
-        self.strings: set[str] = set()
-
-    def use(self, module: str, names: Names | None) -> None:
-        self.steps[f"use {module} {names}"] = lambda search: search.use(module, names)
-
-    def read(self, program: Uses) -> None:
-        imports = {name: sorted(map(str, targets)) for name, targets in program.imports.items()}
-        text = canonical([imports, sorted(program.modules), sorted(program.names), sorted(program.strings)])
-        self.steps[f"read {text}"] = lambda search: search.read(program)
-
-    def note_strings(self, strings: Iterable[str]) -> None:
-        self.strings.update(strings)
-
-    def note_dynamic_import(self) -> None:
-        self.steps["dynamic import"] = Search.note_dynamic_import
-
-
 class Described(NamedTuple):
     """A value, which is held so that its id stays unique, with its digests."""
 
     value: object
-    digests: Digests
-    roots: Roots
+    walk: Walker
+    digests: Digests  # unique to this request if there is a failure
+    former: Digests | None  # those of formats 1 to 3; None if they leave out a part
+    failure: str  # why the value cannot be described
 
 
 class Describer:
@@ -88,20 +76,48 @@ class Describer:
         self._empty = Search()
 
     @functools.cached_property
-    def _verbs(self) -> list[object]:
-        return list(registered_verbs())
+    def _verbs(self) -> list[Verb]:
+        return sorted(registered_verbs(), key=lambda verb: (verb.__name__, verb.__module__))
 
     def describe(self, value: object) -> Described:
         """The digests of a function or a value."""
         if id(value) not in self._described:
-            roots = Roots()
-            self._described[id(value)] = Described(value, compute_digests(value, roots, self._verbs), roots)
+            self._described[id(value)] = self._examine(value)
         return self._described[id(value)]
+
+    def _examine(self, value: object) -> Described:
+        walk = Walker(self._verbs).add(value)
+        failure = find_outdated(walk.caches) or walk.failure
+        if type(value) is object:
+            failure = "it is a bare object(), which only its address tells from others"
+        if failure:
+            unique = uuid.uuid4().hex
+            return Described(value, walk, Digests(unique, unique, UNDESCRIBED, {}, True), None, failure)
+        former = None if walk.has_omission else self._compute_former(value)
+        released = former.released if former else walk.whole
+        has_data = former.has_data if former else True
+        return Described(
+            value, walk, Digests(walk.whole, walk.inputs, released, walk.definitions, has_data), former, ""
+        )
+
+    def _compute_former(self, value: object) -> Digests | None:
+        with contextlib.suppress(Exception):  # it refuses many ordinary objects
+            return compute_digests(value, verbs=self._verbs)
+        return None
+
+    def identify(self, value: object) -> str:
+        """The digest by which a store's manifest knows a value: its fingerprint, unless that leaves out a part."""
+        return self.describe(value).digests.released
+
+    def fingerprint(self, value: object) -> str:
+        """A digest for the record alone, which imports nothing and refuses nothing."""
+        former = self._compute_former(value)
+        return former.released if former else UNDESCRIBED
 
     def find_reached(self, trial: object, values: Iterable[object]) -> Reached:
         """The modules and packages that a trial can reach with these values."""
-        first = self.describe(trial).roots
-        roots = [first, *(self.describe(value).roots for value in values)]
+        first = self.describe(trial).walk.roots
+        roots = [first, *(self.describe(value).walk.roots for value in values)]
         steps = {text: step for one in roots for text, step in one.steps.items()}
         search = self._search(steps, self._search(first.steps, self._empty))
         strings: frozenset[str] = frozenset()
@@ -126,17 +142,28 @@ class Describer:
 
     def build_key(self, trial: Callable[..., object], arguments: Arguments) -> Key:
         """The key of the cells that call `trial` with these arguments."""
-        digests = {name: self.describe(value).digests for name, value in {TRIAL: trial, **arguments}.items()}
-        inputs = {name: one.inputs for name, one in digests.items()}
-        if PROBLEM in digests:  # its code holds its data, as in ``lambda stream: random_spectrum(10.0, ...)``
-            inputs[PROBLEM] = digest_of(inputs[PROBLEM], *sorted(digests[PROBLEM].definitions.values()))
-        definitions = {name: text for _, one in sorted(digests.items()) for name, text in one.definitions.items()}
+        described = {name: self.describe(value) for name, value in {TRIAL: trial, **arguments}.items()}
         code = {
             "trial": qualified_name(trial),
-            "code": digests[TRIAL].released,
-            "definitions": definitions,
+            "code": described[TRIAL].digests.whole,
             "reached": self.find_reached(trial, arguments.values()),
             "versions": self.versions,
         }
-        own = digest_of(canonical({name: one.whole for name, one in digests.items()}))
-        return Key(inputs, own, code, identify_code(code))
+        key = _join_digests({name: one.digests for name, one in described.items()}, code)
+        if precision := describe_precision():
+            key.inputs[PRECISION] = precision
+        former = {name: one.former for name, one in described.items() if one.former}
+        if former.keys() == described.keys():
+            return key._replace(former=_join_digests(former, code | {"code": former[TRIAL].released}))
+        failures = [f"the {name} cannot be described: {one.failure}" for name, one in described.items() if one.failure]
+        return key._replace(failure=failures[0]) if failures else key
+
+
+def _join_digests(digests: Mapping[str, Digests], code: Manifest) -> Key:
+    inputs = {name: one.inputs for name, one in digests.items()}
+    if PROBLEM in digests:  # its code holds its data, as in ``lambda stream: random_spectrum(10.0, ...)``
+        inputs[PROBLEM] = digest_of(inputs[PROBLEM], *sorted(digests[PROBLEM].definitions.values()))
+    definitions = {name: text for _, one in sorted(digests.items()) for name, text in one.definitions.items()}
+    code = code | {"definitions": definitions}
+    own = digest_of(canonical({name: one.whole for name, one in digests.items()}))
+    return Key(inputs, own, code, identify_code(code))

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 from .files import canonical, read_json, write_atomically
 
-FORMAT = 3
+FORMAT = 4
 MANIFEST = "manifest.json"
 HISTORY = "history"
 CHOICES = "chosen.json"  # beside a manifest of format 2: what the tuning of a comparison chose

@@ -7,8 +7,8 @@ from pathlib import Path
 
 from ..manifest_diff import changes, join_names
 from .files import canonical
-from .keys import TRIAL, Key
-from .manifests import INDEX, Manifest, Params
+from .keys import PRECISION, TRIAL, Key
+from .manifests import FORMAT, INDEX, Manifest, Params
 
 NEW = "new"
 _SHOWN = 5  # reasons in the line
@@ -42,11 +42,13 @@ class Comparer:
             return f"{NEW}: {', '.join(labels)}" if labels else NEW
         if trial >= last["trials"]:
             return "more trials"
-        if INDEX not in last:
+        if last.get("format", 1) < FORMAT:
             return f"not found among the cells of dqlab {last['versions']['dqlab']}"
         before = last[INDEX][place]["inputs"]
         names = [name for name in before | key.inputs if before.get(name) != key.inputs.get(name)]
         names = [name for name in names if name not in self._labelled] or names  # a shared cause may change the rest
+        if PRECISION in names:
+            return f"changed: the {PRECISION}"
         if not names:
             return "unfinished"
         return f"changed: the parameters or data of {join_names([_name_input(name, params) for name in names])}"
@@ -103,6 +105,9 @@ def check_request(folder: Path, last: Manifest, request: Manifest) -> None:
         raise build_refusal(folder, f"holds another seed: {last['seed']} there, {request['seed']} now")
     if last["trials"] > request["trials"]:
         raise build_refusal(folder, f"holds more trials: {last['trials']} there, {request['trials']} now")
+    if last.get(PRECISION) != request.get(PRECISION):
+        there, now = (manifest.get(PRECISION, "float32") for manifest in (last, request))
+        raise build_refusal(folder, f"holds another {PRECISION}: {there} there, {now} now")
     asked = {canonical(params) for params in request["cells"]}
     for params in last["cells"]:
         if canonical(params) not in asked:
