@@ -7,9 +7,9 @@ import numpy as np
 from dqlab.torch.buckets import plan_layout
 from dqlab.torch.link import shared_key
 from dqlab.torch.rounds.agreement import STATUS
-from dqlab.torch.rounds.averaging import MAX_BACKLOG, add_momentum
+from dqlab.torch.rounds.averaging import MAX_BACKLOG, add_momentum, refine_scales
 from dqlab.torch.rounds.settings import choose_coding
-from dqlab.torch.scales import FineSegments, encode_exponents, encode_fine_scales, measure_magnitude
+from dqlab.torch.scales import encode_exponents, encode_fine_scales, measure_magnitude
 
 from .results import RING, Setting
 from .sparse_loco import fit_codec
@@ -87,14 +87,15 @@ class Rounds(Average):
         coding = choose_coding(None, {"bits": bits}, "gather", None, bool(self.setting.error_decay), u.dtype)
         sizes = tuple(map(math.prod, self.shapes))
         layout = plan_layout(1, coding.options, coding.message, sizes, tuple(range(len(sizes))))
+        encode_scales = encode_exponents
+        if self.setting.equal_shares:
+            layout = refine_scales(layout)
+            encode_scales = encode_fine_scales
         assert layout.segments is not None
         ((piece,),) = layout.shards
         scales = [max(measure_magnitude(change[at]), measure_magnitude(u[at]) / MAX_BACKLOG) for at, _ in layout.ranges]
-        exponents = encode_exponents(scales, layout.gains)
+        exponents = encode_scales(scales, layout.gains)
         segments = layout.segments
-        if self.setting.equal_shares:
-            segments = FineSegments(*segments)
-            exponents = encode_fine_scales([measure_magnitude(u[at]) for at, _ in layout.ranges])
         key = piece.frame.key(step, piece.number, shared_key(self.seed, worker, step))
         received = np.empty_like(u)
         segments.divide(u, piece.where, exponents, received)

@@ -98,6 +98,15 @@ def compute_gains(sizes: tuple[int, ...]) -> np.ndarray:
     return np.asarray(np.minimum(np.sqrt(1 + counts.mean() / counts), MAX_GAIN))
 
 
+def compute_short_gains(sizes: list[int]) -> np.ndarray:
+    """Factors for equal shares: near 1, except for scalars and short vectors.
+
+    A sparse message holds the entries that are several times their parameter's magnitude. A short vector has no such
+    outliers, and errors that decay may never grow that far. So each parameter gets the energy of 64 more entries.
+    """
+    return np.asarray(np.sqrt(1 + MAX_GAIN**2 / np.array(sizes)))
+
+
 def encode_exponents(magnitudes: list[float], gains: np.ndarray | float) -> bytes:
     """The scale of every parameter, rounded to a power of two, as one signed byte."""
     scales = np.array(magnitudes) / gains
@@ -106,10 +115,10 @@ def encode_exponents(magnitudes: list[float], gains: np.ndarray | float) -> byte
     return bytes(np.rint(np.log2(bounded)).astype(np.int8).tobytes())
 
 
-def encode_fine_scales(magnitudes: list[float]) -> bytes:
+def encode_fine_scales(magnitudes: list[float], gains: np.ndarray | float) -> bytes:
     """The scale of every parameter as a bfloat16, which is the upper half of a float32."""
     limit = 2.0**MAX_EXPONENT
-    scales = np.clip(magnitudes, 1 / limit, limit).astype(np.float32)
+    scales = np.clip(np.array(magnitudes) / gains, 1 / limit, limit).astype(np.float32)
     return bytes((scales.view(np.uint32) >> 16).astype("<u2").tobytes())
 
 

@@ -16,7 +16,14 @@ from ..exchanges import Head, Task, add_in_shards, gather, interleave
 from ..frames import MOST
 from ..link import Link, Piece
 from ..options import compile_frame
-from ..scales import FineSegments, compile_scaling, encode_exponents, encode_fine_scales, measure_magnitude
+from ..scales import (
+    FineSegments,
+    compile_scaling,
+    compute_short_gains,
+    encode_exponents,
+    encode_fine_scales,
+    measure_magnitude,
+)
 from .agreement import compute_checksum
 from .settings import Coding, Rule
 from .weights import WeightBucket
@@ -134,7 +141,7 @@ class Averager:
             add_scaled(u.dtype.type(self.rule.error_decay), self.errors[bucket.where], u)
             magnitudes = [max(own, measure_magnitude(part) / MAX_BACKLOG) for own, part in zip(magnitudes, scaled)]
         if self.rule.equal_shares:
-            return encode_fine_scales([measure_magnitude(part) for part in scaled])
+            return encode_fine_scales(magnitudes, layout.gains)
         return encode_exponents(magnitudes, layout.gains)
 
 
@@ -150,7 +157,11 @@ def plan_layouts(workers: int, buckets: list[WeightBucket], coding: Coding) -> l
 
 
 def refine_scales(layout: Layout) -> Layout:
-    return layout if layout.segments is None else layout._replace(segments=FineSegments(*layout.segments))
+    """The layout for ``equal_shares``."""
+    if layout.segments is None:
+        return layout
+    sizes = [where.stop - where.start for where, _ in layout.ranges]
+    return layout._replace(segments=FineSegments(*layout.segments), gains=compute_short_gains(sizes))
 
 
 def plan_replies(layout: Layout, coding: Coding) -> list[list[Piece]]:

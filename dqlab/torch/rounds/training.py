@@ -69,8 +69,9 @@ class Rounds:
         Whether an entry is averaged only over the ranks in whose messages it is not 0. With sparse messages this
         lengthens the outer step, so lower `outer_stepsize`. For error feedback and gathering.
     equal_shares : bool
-        Whether all tensors get about the same bits per entry. By default small tensors, and those with a backlog of
-        errors, get more. For error feedback and gathering, with the default codec.
+        Whether tensors get about the same bits per entry, whatever their size; by default smaller ones get more.
+        Scalars, short vectors and tensors with a backlog of errors get more in both cases. For error feedback and
+        gathering, with the default codec.
     share_moments : bool
         Whether the ranks average the second moments of Adam and AdamW, which helps if their data differ. They send a
         byte per row and per column of each tensor, after the first round and then once 32 steps have passed.
