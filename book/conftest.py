@@ -7,7 +7,7 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from tests.support.startup import require_packages  # noqa: E402
+from tests.support.startup import require_packages
 
 
 def pytest_addoption() -> None:

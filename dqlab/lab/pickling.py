@@ -23,7 +23,7 @@ import numpy as np
 
 from .._jit._generic import Verb, build_dispatcher, for_python  # noqa: F401  (for_python was released here)
 from .._jit.pickling import read_definition
-from .fingerprint import registered_verbs
+from .fingerprint import fingerprint, registered_verbs  # noqa: F401  (fingerprint was released here)
 from .identity.names import is_library
 from .identity.walker import Variable, Walker
 from .loaded_code import Loaded, OtherSources, loaded, others, read_numeric_versions
@@ -73,16 +73,19 @@ class Parcel(NamedTuple):
         if caller and caller.process == (_IMPORT_ID, os.getpid()):  # a thread shares the caller's state
             caller = None
         with _checking:
+            names = others(self.loaded)
             if caller:
                 set_precision(caller.precision)  # or JAX would round the arrays that it loads
             if caller and caller.has_variables:
                 _receiver.receive(self.arrays[-1])
                 set_precision(caller.precision)  # an imported module may have set its own
-            names = others(self.loaded)
+                if names:  # they may have differed only by the constants that have just arrived
+                    others.cache_clear()
+                    names = others(self.loaded)
         if names:
             raise OtherSources(
                 f"backend: a worker runs another state of {', '.join(names)} than this process. Give it the same sources and "
-                "restart it (with Dask: client.restart())"
+                "restart it (with Dask: client.restart()). If you have edited the file since this process imported it, restart this process"
             )
         value = self._load()
         if caller:

@@ -19,7 +19,7 @@ import numpy as np
 
 from .identity.definitions import Unset, read_closure
 from .identity.walker import Variable, Walker
-from .loaded_code import OtherSources, others
+from .loaded_code import OtherSources
 
 _ID_BYTES = 16
 
@@ -66,7 +66,6 @@ class Receiver:
             return
         self._sweep = b""
         self._restore.close()
-        others.cache_clear()  # it compares the constants of modules
         sent: dict[Variable, Sent] = pickle.loads(packed[_ID_BYTES:].data)
         # All imports come first, since one module may change the variables of another.
         present = [variable for variable in sent if _import_module(variable.owner.module)]

@@ -233,10 +233,10 @@ def test_workers_take_a_module_with_state_and_name_what_they_cannot_take(load, b
         sweep(program.trial, backend=backend)
 
 
-def test_a_shared_generator_gets_a_warning_with_workers(backend):
-    rng = random.Random(0)
+def test_a_shared_generator_gets_a_warning_with_workers(load, backend):
+    program = load("import random\nrng = random.Random(0)\ndef trial(stream): return {'y': rng.random()}", True)
     with pytest.warns(UserWarning, match="rng holds a random generator"):
-        sweep(lambda stream: {"y": rng.random()}, backend=backend)
+        sweep(program.trial, backend=backend)
 
 
 @pytest.mark.parametrize("package", ["jax.numpy", *[exhaustive("torch")] * bool(find_spec("torch"))])

@@ -13,6 +13,7 @@ import warnings
 import jax
 import numpy as np
 import pytest
+import scipy.sparse
 from jax.example_libraries.optimizers import constant
 
 import dqlab as dq
@@ -52,7 +53,8 @@ def test_entries_with_a_librarys_schedules_get_their_own_results(tmp_path):
 
 def test_using_an_object_does_not_change_its_key(tmp_path, capsys):
     graph = dq.networks.ring(4)
-    entries = {"graph": lambda x: graph.number_of_edges(), "jit": jax.jit(jax.grad(lambda x: 3 * x))}
+    sparse = scipy.sparse.csr_matrix(np.eye(1))
+    entries = {"data": lambda x: sparse.sum() * graph.number_of_edges(), "jit": jax.jit(jax.grad(lambda x: 3 * x))}
     for _ in range(2):
         assert sweep(call, grid={"f": entries}, store=tmp_path).frame.y.tolist() == [4, 3]
     assert "2 of 2 runs reused" in capsys.readouterr().err

@@ -293,7 +293,9 @@ def test_dask_gives_the_same_bytes(tmp_path):
 
 
 def test_dask_without_a_client_says_what_to_do():
-    with pytest.raises(ValueError, match=r"backend: 'dask' needs an active client.*client = Client\(\)"):
+    with pytest.raises(
+        ValueError, match=r"backend: 'dask' needs an active client.*client = Client\(dashboard_address=None\)"
+    ):
         quiet(measure, {"n": [3]}, trials=1, seed=1, backend="dask")
 
 

@@ -72,6 +72,7 @@ VALUES = [
     "hold([np.exp2, scipy.special.exp2][k - 1])",
     "hold([None, 1j][k - 1], '__setting__')",
     "hold(1, 'ab'[k - 1])",
+    "type('Ordered', (), dict.fromkeys(['ab', 'ba'][k - 1]))",
     "hold(Options(k).__eq__)",
     "hold(property(None, lambda self, value: k))",
     "hold(functools.partialmethod(f, k))",

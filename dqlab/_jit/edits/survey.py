@@ -5,6 +5,7 @@ Unlike the digests of the disk cache, a survey skips the library, and compares o
 
 import enum
 import functools
+import sys
 from collections.abc import Hashable, Iterable
 from types import FunctionType, MethodType, ModuleType
 from typing import Any
@@ -140,7 +141,25 @@ class Survey:
         if is_library(function):
             self.visit(self.reads.read_closure(function, is_frozen=True).values())  # it may wrap a user's method
         else:
+            self._follow_autoreload(dispatcher)
             self.readings[dispatcher] = self._read_function(function)
+
+    def _follow_autoreload(self, dispatcher: dispatchers.Dispatcher) -> None:
+        """%autoreload updates the plain functions that ``from module import f`` has handed out, but no compiled ones."""
+        function = dispatcher.py_func
+        if function.__module__ == "__main__" or function.__closure__:
+            return
+        variables = getattr(sys.modules.get(function.__module__), "__dict__", {})
+        successor = self.reads.read(variables.get, function.__qualname__)
+        if "IPython.extensions.autoreload" not in sys.modules or not is_jitted(successor):
+            return
+        if any(value is dispatcher for value in list(variables.values())):
+            return
+        source = successor.py_func
+        is_namesake = (source.__module__, source.__qualname__) == (function.__module__, function.__qualname__)
+        if is_namesake and not source.__closure__:
+            function.__code__ = self.reads.read(getattr, source, "__code__")
+            function.__defaults__ = source.__defaults__
 
     def _read_function(self, function: FunctionType) -> Reading:
         reading: Reading = {CODE: function.__code__}

@@ -51,6 +51,7 @@ def read_closure(function: types.FunctionType) -> dict[str, object]:
 
 def list_reads(function: types.FunctionType, uses: Uses) -> Iterator[Read]:
     """The variables that a user's function reads: its own, and those of the user's modules that it names."""
+    home = str(function.__globals__.get("__name__"))
     closure = read_closure(function)
     unnamed = closure.keys() - {chain[0] for chain in uses.names} - {"__class__"}  # read by the body of a class
     for module in sorted(uses.modules):
@@ -59,7 +60,9 @@ def list_reads(function: types.FunctionType, uses: Uses) -> Iterator[Read]:
         if name in closure:
             yield from _follow("", name, closure[name], attributes)
         elif name in function.__globals__:
-            yield from _follow(find_home(function), name, function.__globals__[name], attributes)
+            value = function.__globals__[name]
+            is_in_module = Name(home, name).resolve() is value  # %autoreload gives a new function a copy of the globals
+            yield from _follow(home if is_in_module else "", name, value, attributes)
         for module, attribute in sorted(uses.imports.get(name, ()), key=str):
             if module not in sys.modules or is_library(module):
                 continue
@@ -94,6 +97,12 @@ def list_members(cls: type) -> Iterator[tuple[str, object]]:
         home = find_home(function) if isinstance(function, types.FunctionType) else ""
         if not (name.startswith("_") and home.startswith(("collections", "dqlab._jit."))):
             yield name, member
+
+
+def list_data_names(cls: type) -> list[str]:
+    """The public attributes that are no methods, in the order in which a loop over ``vars(cls)`` meets them."""
+    public = {name: member for name, member in vars(cls).items() if not name.startswith("_")}
+    return [name for name, member in public.items() if not hasattr(type(member), "__get__")]
 
 
 def unwrap_method(member: object) -> list[object]:

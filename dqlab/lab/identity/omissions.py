@@ -51,7 +51,9 @@ def omits_member(member: object) -> bool:
 
 def omits_from_object(value: object) -> bool:
     """Whether it misses a part of an object, or gives it another digest in every process."""
-    if isinstance(value, (types.BuiltinMethodType, frozenset)) or is_generator(value):
+    if isinstance(value, types.BuiltinMethodType):
+        return not isinstance(value.__self__, type)  # its name says which class
+    if isinstance(value, frozenset) or is_generator(value):
         return True
     if isinstance(value, (tuple, np.ndarray)):
         return bool(getattr(value, "__dict__", None))

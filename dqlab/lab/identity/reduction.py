@@ -11,6 +11,7 @@ import random
 import sys
 import types
 import weakref
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 import numpy as np
@@ -23,8 +24,10 @@ if TYPE_CHECKING:
 Parts = tuple[object, ...]
 
 _PROTOCOL = 4  # the last that gives bytes in place of buffers
-_VIEWS = (type({}.keys()), type({}.values()), type({}.items()))
+_VIEWS: tuple[type[Iterable[object]], ...] = (type({}.keys()), type({}.values()), type({}.items()))
 _DESCRIPTORS = (types.GetSetDescriptorType, types.MemberDescriptorType)
+_DOCUMENTATION = ("__doc__", "__module__", "__annotations__", "__annotate__", "__signature__")
+_CACHES = ("__networkx_cache__", "_has_canonical_format", "_has_sorted_indices")  # of graphs and sparse matrices
 _GLOBAL_GENERATORS = (Name("numpy.random.mtrand", "_rand"), Name("random", "_inst"))
 
 
@@ -96,7 +99,7 @@ def read_attributes(value: object) -> dict[str, object]:
 
 def _is_derived(value: object, name: object) -> bool:
     """Whether an attribute is documentation that a wrapper has copied, or a library's cache of the other attributes."""
-    if name in ("__doc__", "__module__", "__annotations__", "__annotate__", "__signature__", "__networkx_cache__"):
+    if name in _DOCUMENTATION or name in _CACHES:
         return True
     member = vars(type(value)).get(str(name))
     return isinstance(member, functools.cached_property) and is_library(type(value).__module__)

@@ -16,7 +16,7 @@ from ..._provenance import bytecode
 from ..._provenance.ast_summary import digest_of
 from ..fingerprint import is_verb
 from . import omissions
-from .definitions import Read, list_members, list_reads, read_closure, refresh_compiled, unwrap_method
+from .definitions import Read, list_data_names, list_members, list_reads, read_closure, refresh_compiled, unwrap_method
 from .names import Name, find_home, find_name, is_library, is_user_module
 from .reduction import is_generator, is_instance, read_attributes, reduce_object
 from .roots import Roots
@@ -186,14 +186,16 @@ class Walker:
         home = find_home(function)
         code = function.__code__
         self._use(home, code.co_qualname.split(".")[:1])
+        if name:
+            self._use(name.module, name.path.split(".")[:1])
         self.has_omission |= omissions.omits_from_function(function)
         if home == "functools" and "registry" in vars(function):  # singledispatch, whose closure has a cache
             self.add(vars(function)["registry"])
             return
         text = digest_of(*(bytecode.text_of(part) + part.co_exceptiontable.hex() for part in bytecode.nested(code)))
         is_anonymous = is_library(home) or code.co_name in _ANONYMOUS
-        is_imported = self._is_shallow and is_user_module(home)
-        self._write(code.co_qualname if is_imported and not is_anonymous else text, is_data=is_anonymous)
+        is_imported = self._is_shallow and is_user_module(str(function.__globals__.get("__name__")))
+        self._write(code.co_name if is_imported and not is_anonymous else text, is_data=is_anonymous)
         if is_library(home):
             self._write(f"{home}.{code.co_qualname}")
             self.add(
@@ -234,6 +236,8 @@ class Walker:
         self.has_omission |= omissions.omits_from_class(cls)
         for base in (type(cls), *cls.__bases__):
             self.add(base, is_value=False)
+        for attribute in [] if self._is_shallow else list_data_names(cls):
+            self._write(attribute)
         for attribute, member in list_members(cls):
             had_omission = self.has_omission
             self._add_variable(name, attribute, member, is_attribute=True)
