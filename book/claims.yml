@@ -229,8 +229,8 @@
    note: "500 instances a condition number in the full run; m, n and the condition numbers are ours. The first transition is measured within 0.15 bits, the second within 0.2 for κ = 10 and 100."}
 - {id: "lin:hb-alpha-long", paper: lin, kind: Remark, number: "Section III-D", title: "DQ-HB converges empirically with α = 0",
    chapter: differential/momentum, function: dqlab.experiments.lin.range_violations,
-   test: "tests/experiments/test_lin_momentum.py::test_long_runs_with_alpha_zero_lose_their_rate", verdict: holds with a correction,
-   note: "In runs as long as the paper's, from random starts. Followed for 400 steps at 12 bits per dimension, some instances lose their rate; with the exact factor none does. See Errata B5 and N6."}
+   test: "tests/experiments/test_lin_momentum.py::test_long_runs_with_alpha_zero_lose_their_rate", verdict: holds,
+   note: "In runs as long as the paper's, from random starts, which is all that it claims. Followed for 400 steps at 12 bits per dimension, some instances lose their rate; with the exact factor none does. See Errata B5 and N6."}
 - {id: "lin:momentum-free", paper: lin, kind: Theorem, number: "beyond III.2 and III.3", title: "Momentum costs no bits: with the last error alone a method with γ <= σ contracts by max{σ, 2^-R}",
    chapter: differential/momentum, function: dqlab.algorithms.dq_momentum,
    test: "tests/papers/lin/test_own_norm_momentum.py::test_every_input_is_in_its_range_and_the_theorem_holds", verdict: holds,
@@ -595,7 +595,7 @@
 - {id: "mayekar:thm-2.3", paper: mayekar, kind: Theorem, number: "2.3", title: "Upper bounds with an unbiased quantizer, by projected subgradients (p ≥ 2) and mirror descent (p < 2)",
    chapter: precision/oracles, function: dqlab.theory.mayekar.oracle_error_bound,
    test: "tests/papers/mayekar/test_claims_rates.py::test_theorem_2_3_upper_bound", verdict: holds with a correction,
-   note: "The quantizer must be unbiased, which the sentence before says and the theorem does not: Errata A22. Measured with the paper's own quantizers."}
+   note: "For unbiased quantizers, as the paper says just before the theorem (Errata A22). For p < 2 it needs d ≥ 2 (Errata A20). Measured with the paper's own quantizers."}
 - {id: "mayekar:thm-2.3-psgd", paper: mayekar, kind: Theorem, number: "2.3", title: "The inequality behind part 1, on every run and for every comparison point",
    chapter: precision/oracles, function: dqlab.algorithms.psgd,
    test: "tests/papers/mayekar/test_claims_rates.py::test_theorem_2_3_follows_from_an_inequality_that_every_run_keeps", verdict: holds}
@@ -684,8 +684,8 @@
    note: "Not in the paper. Flat gradients gain nothing, sparse ones much."}
 - {id: "mayekar:rem-7", paper: mayekar, kind: Remark, number: "7", title: "Order d bits at p = 2",
    chapter: precision/simq-plus, function: dqlab.quantizers.SimQPlus,
-   test: "tests/papers/mayekar/test_claims_simplex.py::test_remark_7_order_d_bits_at_p_2", verdict: holds with a correction,
-   note: "QSGD takes order d bits in the worst case, too (A30)."}
+   test: "tests/papers/mayekar/test_claims_simplex.py::test_remark_7_order_d_bits_at_p_2", verdict: holds,
+   note: "Of the two earlier schemes in its aside we examined QSGD, which can take order d bits in the worst case, too (A30)."}
 - {id: "mayekar:thm-3.1-offset", paper: mayekar, kind: Theorem, number: "3.1", title: "Part 2, improved: 2.55 d + 1 bits suffice for every p < 2",
    chapter: precision/below-two, function: dqlab.theory.mayekar.systematic_precision_bound,
    test: "tests/quantizers/test_systematic_simq.py::test_real_messages_have_order_d_bits_below_p_2", verdict: holds,
@@ -1110,7 +1110,7 @@
    test: "tests/problems/test_decentralised.py::test_verbs_are_the_definitions", verdict: holds}
 - {id: "reisizadeh:assumption-2", paper: reisizadeh, kind: Assumption, number: "2", title: "Rounding to a grid is unbiased, and its variance has a bound, pη²/4, that does not depend on the model",
    chapter: collaborative/quantimed-dsgd, function: dqlab.quantizers.variance_bound,
-   test: "tests/quantizers/test_decimal_grid.py::test_a_grid_is_unbiased_with_the_exact_variance", verdict: holds with a correction,
+   test: "tests/quantizers/test_decimal_grid.py::test_a_grid_is_unbiased_with_the_exact_variance", verdict: holds,
    note: "On the cube that messages have room for (C13). QSGD does not satisfy it (C12)."}
 - {id: "reisizadeh:assumption-2-sigma", paper: reisizadeh, kind: Assumption, number: "2", title: "σ² of every unbiased quantizer here, attained where it is known at which input",
    chapter: collaborative/quantimed-dsgd, function: dqlab.quantizers.variance_bound,
@@ -1569,7 +1569,7 @@
 - {id: "xu:theorem-4.3-paths", paper: xu, kind: Theorem, number: "4.3", title: "QCMD adagrad: the average regret is at most of the order 1/√T",
    chapter: adaptive/regret, function: dqlab.theory.xu.theorem_4_3,
    test: "tests/papers/xu/test_claims_regret.py::test_theorem_4_3_over_all_paths", verdict: holds with a correction,
-   note: "(1 + D_∞²/(2η)) dG_∞/√T + δdD_∞²/(2ηT), with |q_{t,i}| ≤ G_∞, δ and η ≤ 1/(1 + L). See Errata D1 to D6, D9, D16, D27. A shorter proof needs no L and no large δ."}
+   note: "(1 + D_∞²/(2η)) dG_∞/√T + δdD_∞²/(2ηT), with |q_{t,i}| ≤ G_∞, δ and η ≤ 1/(1 + L). See Errata D1 to D4, D6, D9, D27. A shorter proof needs no L and no large δ."}
 - {id: "xu:theorem-4.4-paths", paper: xu, kind: Theorem, number: "4.4", title: "QRDA adagrad: the average regret is at most of the order 1/√T",
    chapter: adaptive/regret, function: dqlab.theory.xu.theorem_4_4,
    test: "tests/papers/xu/test_claims_regret.py::test_theorem_4_4_over_all_paths", verdict: holds with a correction,
@@ -1624,8 +1624,8 @@
    note: "Logistic regression from x = 0. TernGrad with the Euclidean norm at both ends may return more, and without masks can move the model at λ = 1/2."}
 - {id: "xu:rule-on-text", paper: xu, kind: Remark, number: "3.5", title: "On a sparse vector the rule of thumb keeps every nonzero, with one level",
    chapter: adaptive/text-classification, function: dqlab.quantizers.Threshold,
-   test: "tests/papers/xu/test_claims_text.py::test_the_rule_of_thumb_keeps_every_nonzero_of_a_sparse_vector", verdict: holds with a correction,
-   note: "The paper takes gradients to be Gaussian; those of text are not: see Errata D33."}
+   test: "tests/papers/xu/test_claims_text.py::test_the_rule_of_thumb_keeps_every_nonzero_of_a_sparse_vector", verdict: holds,
+   note: "Not in the paper, whose rule assumes Gaussian gradients; those of text are not: see Errata D33."}
 - {id: "xu:savings", paper: xu, kind: Remark, number: "5.2", title: "Double quantization saves 96.06 %, one-way quantization 48.03 %, as formulas of one density",
    chapter: adaptive/text-classification, function: dqlab.theory.xu.savings_two_way,
    test: "tests/papers/xu/test_claims_text.py::test_savings_are_ratios_of_message_lengths", verdict: holds with a correction,

@@ -68,23 +68,23 @@
   paper: lin
   title: A power of zero
   place: (46), (132), (145)
-  weight: condition
+  weight: reading
   printed: >-
-    A factor $t^\alpha$, from $t=0$ on.
+    A factor $t^\alpha$. (46) is stated for $t\ge1$ and leaves $r_0$ open; (132) and (145) name no first step.
   reading: >-
-    The bounds are meant for large $t$, and a power of $t$ changes no contraction factor.
+    All three are meant for $t\ge1$, and a power of $t$ changes no contraction factor.
   correct: >-
-    $\max(t,1)^\alpha$. On quadratics $1+(1+\sigma_{\mathrm{HB}})t$ is exact in the place of $t^\alpha e^\alpha\sqrt2$.
+    To include step 0, write $\max(t,1)^\alpha$. On quadratics $1+(1+\sigma_{\mathrm{HB}})t$ is exact in the place of
+    $t^\alpha e^\alpha\sqrt2$.
   evidence: >-
-    At $t=0$ (132) says $\norm{x_0-x^*}\le0$, and (46) gives $r_0=0$, which is no range. With $\max(t,1)$ every input is in
-    range.
+    At $t=0$ (132) would say $\norm{x_0-x^*}\le0$, and (46) would give $r_0=0$. With $\max(t,1)$ every input is in range.
   test: tests/papers/lin/test_errata_momentum.py::test_B4_power_of_zero
   chapter: differential/momentum
 - id: B5
   paper: lin
   title: Inputs outside their ranges
   place: Section III-D, (46) with $\alpha=0$
-  weight: condition
+  weight: addition
   printed: >-
     The experiments set $\alpha=0$.
   reading: >-
@@ -261,32 +261,31 @@
   place: (56)-(57) and the sentence after them
   weight: statement
   printed: >-
-    The achievability bounds apply to $f\in\mathcal F_\infty$, with $\rho_n+o_n(1)$ for $\rho_n$.
+    The bounds of Theorems III.2 and III.3 apply to $f\in\mathcal F_\infty$, with $\rho_n+o_n(1)$ for $\rho_n$.
   reading: >-
     True if all gradients live in the first $n$ coordinates.
   correct: >-
     The server is sent zeros for the coordinates above $n$ and never moves them. If $x^*$ has a tail there, the factor is 1,
     for every $n$ and $R$.
   evidence: >-
-    A chain with $\kappa=25$ and 60 coordinates, 12 of them quantized: DQ-GD ends 0.0077 from $x^*$, which is the length of
-    the tail, with 64, $2^{12}$ and $2^{24}$ levels.
+    A chain with $\kappa=25$ and 60 coordinates, 12 of them quantized with 64, $2^{12}$ or $2^{24}$ levels: DQ-GD, DQ-AGD and
+    DQ-HB never come nearer to $x^*$ than 0.0077, which is the length of the tail.
   test: tests/papers/lin/test_errata_converses.py::test_B16_truncation_leaves_the_tail
   chapter: differential/converses
 - id: B17
   paper: lin
-  title: What is optimal without quantization
-  place: Lemma C.2, Sections III-D and IV-B
-  weight: statement
+  title: A bound for all functions at once
+  place: Sections III-D and IV-B
+  weight: addition
   printed: >-
-    $\sigma_{\mathrm{HB}}$ is the least contraction factor of any gradient method, and DQ-HB attains it.
+    $\sigma_{\mathrm{HB}}$ is the least contraction factor of any gradient method.
   reading: >-
-    As a lower bound in infinitely many variables it is right, and on quadratics heavy ball attains it. In the sense of (1), where $f$ is fixed and
-    $T\to\infty$, heavy ball with restarts attains it on all functions with two continuous derivatives.
+    The lower bound, Lemma C.2, is right. In the sense of (1), where $f$ is fixed and $T\to\infty$, heavy ball attains it on
+    quadratics, and with restarts on all functions with two continuous derivatives. Without restarts it may cycle (B1).
   correct: >-
-    Heavy ball alone, and DQ-HB with it, may cycle (B1). And $\sigma_{\mathrm{HB}}$ is no promise for all functions at once:
-    the least distance that a gradient method can promise after $t$ steps, over smooth and strongly convex functions of any
-    number of variables, falls by $1-\frac1{\sqrt\kappa}$ a step in the long run. Triple momentum attains that
-    ({cite:t}`taylor2023`).
+    A bound that is uniform in $f$ is another question, which the paper does not ask. The least distance that a gradient
+    method can guarantee after $t$ steps, over smooth and strongly convex functions of any number of variables, falls by
+    $1-\frac1{\sqrt\kappa}$ per step in the long run. Triple momentum attains that ({cite:t}`taylor2023`).
   evidence: >-
     At $\kappa=25$ the exact least distance falls by 0.8 per step, where $\sigma_{\mathrm{HB}}=0.666667$.
   test: tests/papers/lin/test_errata_heavy_ball.py::test_B17_what_is_optimal
@@ -303,8 +302,9 @@
   correct: >-
     $D$ has to bound $\norm{\hat x_0-x^*_k}$ for every worker $k$, too.
   evidence: >-
-    From $\hat x_0$ at 0.01 from $x^*$, with workers that disagree, an input is 29.4 times its range (186) with $D=0.01$, and
-    the run ends 0.27 from $x^*$, where (187) promises 0.00048. With the corrected $D$ no input leaves its range.
+    From $\hat x_0$ at 0.01 from $x^*$, with workers that disagree and the rates (67),
+    an input is 29.4 times its range (186) with $D=0.01$, and
+    the run ends 0.27 from $x^*$, where (187) promises 0.00065. With the corrected $D$ no input leaves its range.
   test: tests/papers/lin/test_errata_workers.py::test_B18_every_worker_must_start_within_D
   chapter: differential/many-workers
 - id: B19
@@ -425,17 +425,17 @@
   chapter: differential/momentum
 - id: N6
   paper: lin
-  title: With $\alpha=0$ convergence is luck
+  title: A start from which $\alpha=0$ stalls
   place: Section III-D
-  weight: condition
+  weight: addition
   printed: >-
     DQ-HB still converges empirically with $\alpha=0$.
   reading: >-
     The paper reports its own runs. Ours of that length converge from random starts, too, and so does DQ-HB with all of the
     error at the curvature 9.9, where $L=10$.
   correct: >-
-    It is no property of the method. With all of the error at the curvature $L$ the ranges fall like $\sigma^t$ and heavy
-    ball's gradients like $t\,\sigma^t$, and the server is left behind.
+    The observation does not extend to every start. With all of the error at the curvature $L$ the ranges fall like $\sigma^t$
+    and heavy ball's gradients like $t\,\sigma^t$, and the server is left behind.
   evidence: >-
     With $\kappa=10$ and all of the error at $L$, from a distance of 1, the run stays at 0.00270, 0.00690 and 0.00739
     at 6, 10 and 30 bits per dimension. With $\alpha=1$ it reaches $10^{-12}$.
@@ -443,7 +443,7 @@
   chapter: differential/momentum
 - id: N10
   paper: lin
-  title: A worker may dictate the minimiser
+  title: The class has members faster than gradient descent
   place: (4), Theorem IV.1, (52), (166)
   weight: statement
   printed: >-
@@ -451,13 +451,16 @@
   reading: >-
     True without quantization, and true of DQ-GD at every rate. The other half, $2^{-R}$, holds for every scheme.
   correct: >-
-    (48)-(49) let the worker, who knows $f$, add any multiple of past errors to its input. Once the errors span the space it
-    can dictate $x^*$: on the line at the factor $2^{-R}$, in $n$ dimensions at $\rho_n2^{-R}$ by codebooks in general
-    position, whenever that is below $\frac{\sqrt3}4$. Nor does it help to allow gradients and constant coefficients only:
-    errors can carry momentum, and at high rates the factor comes near to $1-\frac1{\sqrt\kappa}<\sigma_{\mathrm{GD}}$.
+    On the line NQ-GD with two cells, $\eta=1/L$ and $r_t=LD\,2^{-t}$ is bisection. It meets Definition IV.1 without using
+    past errors, and has the factor $\frac12$ for every $\kappa$. Moreover, (48)-(49) let the worker, who knows $f$, add any
+    multiple of past errors to its input. Once the errors span the space it can dictate $x^*$: on the line at the factor
+    $2^{-R}$, in $n$ dimensions at $\rho_n2^{-R}$ by codebooks in general position, whenever that is below $\frac{\sqrt3}4$.
+    Nor does it help to allow gradients and constant coefficients only: errors can carry momentum, and at high rates the
+    factor comes near to $1-\frac1{\sqrt\kappa}<\sigma_{\mathrm{GD}}$.
   evidence: >-
-    $\kappa=100$, where $\sigma_{\mathrm{GD}}=0.980$, and 2 bits on the line: a scheme that obeys (48)-(50) at every step,
-    with ranges fixed in advance, brings all 48 quadratics tried within a factor of 0.29 per step over 22 steps.
+    At $\kappa=100$, where $\sigma_{\mathrm{GD}}=0.980$, bisection stays within $D\,2^{-t}$ of $x^*$ for 100 steps in exact
+    arithmetic, with every input in range. With 2 bits, dictation obeys (48)-(50) and brings all 48 quadratics tried within a
+    factor of 0.29 per step over 22 steps.
   test: tests/papers/lin/test_errata_converses.py::test_N10_the_worker_may_dictate
   chapter: differential/converses
 - id: N11
@@ -714,7 +717,8 @@
     $p=\infty$.
   evidence: >-
     No error exceeds $DB$. At $T=1$, $r=1$, $d=2^{20}$ and $p=\infty$ the first bound with $c_0=\frac18$ is $92681.9\,DB$, the
-    second, with 0.106, is $108.7\,DB$, and that of Theorem 2.2 with $c_0=\frac18$ is $128\,DB$.
+    second, with 0.106, is $108.7\,DB$, and that of Theorem 2.2 with $c_0=\frac18$ is $128\,DB$. The paper leaves $c_0$ open;
+    a smaller one only needs a larger $d$.
   test: tests/papers/mayekar/test_errata_converses.py::test_A13_theorems_6_1_and_6_2_need_many_queries
   chapter: precision/lower-bounds
 - id: A14
@@ -851,15 +855,16 @@
   paper: mayekar
   title: Unbiased quantizers only
   place: Theorem 2.3
-  weight: condition
+  weight: addition
   printed: >-
     "Consider a quantizer $Q$ for the gradients."
   reading: >-
-    The paragraph before it speaks of unbiased quantizers.
+    The paper has the condition: just above the theorem it defines $\alpha_0$ "for such an unbiased quantizer".
   correct: >-
-    An unbiased one. With a bias of $\beta$ the bound for $p\ge2$ is $D'\bigl(\frac\alpha{\sqrt T}+\beta\bigr)$.
+    The theorem does not extend to biased quantizers. With a bias of $\beta$ the bound for $p\ge2$ is
+    $D'\bigl(\frac\alpha{\sqrt T}+\beta\bigr)$.
   evidence: >-
-    The quantizer that sends nothing, $Q=0$, has $\alpha_0=0$, so that the printed bound is 0. Its runs stay where they start,
+    The quantizer $Q=0$, which the paper excludes, would have $\alpha_0=0$ and the bound 0. Its runs stay where they start,
     more than 0.05 above the minimum.
   test: tests/papers/mayekar/test_errata_rates.py::test_A22_a_biased_quantizer_can_have_any_alpha
   chapter: precision/oracles
@@ -897,7 +902,8 @@
     more, and no bits are needed.
   evidence: >-
     At $p=\infty$ and $d=1024$ it is $DB$ at $T=16384$. At $d=2^{20}$ the lower bound is 10 bits, and at $T=16d$ any answer
-    will do.
+    will do. These numbers take $c_1=1$ and $c_0=\frac18$; for any constants the printed lower bound grows without limit in
+    $d$.
   test: tests/papers/mayekar/test_errata_converses.py::test_A24_r_star_depends_on_T_while_T_is_small
   chapter: precision/lower-bounds
 - id: A25
@@ -989,15 +995,17 @@
   paper: mayekar
   title: The worst case of QSGD
   place: Remark 7
-  weight: statement
+  weight: reading
   printed: >-
     The variable-length schemes achieve the lower bound at $p=2$, "but the worst-case precision can be order-wise greater than
     $d$".
   reading: >-
-    Not true of QSGD with $\sqrt d$ levels. The theorems are not affected.
+    An aside on two earlier schemes, which no theorem uses. It may hold for other codes or settings, and we examined only one
+    of the two, QSGD.
   correct: >-
-    Its levels sum to at most $2d$ for every input and outcome. With signs and Elias's gamma code they take at most $5.2\,d$
-    bits, besides the norm. Padding gives a fixed length of order $d$; SimQ⁺ improves the constant.
+    It does not apply to QSGD with $\sqrt d$ levels. Its levels sum to at most $2d$ for every input and outcome. With signs
+    and Elias's gamma code they take at most $5.2\,d$ bits, besides the norm. Padding gives a fixed length of order $d$; SimQ⁺
+    improves the constant.
   evidence: >-
     With every coordinate rounded up, the longest message over nine inputs has between $4d$ and $5.2\,d$ bits, for five
     dimensions from 1 to 65,536.
@@ -1009,7 +1017,7 @@
   paper: reisizadeh
   title: Messages and later gradients
   place: Section 7.4, consensus error
-  weight: proof
+  weight: reconstruction
   printed: >-
     The consensus error is split with the remark that quantizations and stochastic gradients are statistically independent.
     (That it becomes the sum of two parts is our reconstruction.)
@@ -1029,7 +1037,7 @@
   paper: reisizadeh
   title: Models that know the data
   place: Section 7.4, where nodes' gradients are compared at the average model
-  weight: condition
+  weight: reconstruction
   printed: >-
     (Reconstructed.) $\E\norm{\nabla f_i(\bar x_s)-\nabla f(\bar x_s)}^2\le\gamma_1^2$ by Lemma 1 (iv).
   reading: >-
@@ -1061,11 +1069,12 @@
   paper: reisizadeh
   title: A batch may be empty
   place: Lemma 1 (vi) and Algorithm 1
-  weight: condition
+  weight: addition
   printed: >-
-    Node $i$ has computed $V_iT_d$ gradients at the deadline, and divides by their number.
+    (Reconstructed.) Node $i$ has computed $V_iT_d$ gradients at the deadline, and divides by their number.
   reading: >-
-    With time enough for one gradient at least this is right, and the deadlines of the authors' code give it.
+    With time enough for one gradient at least this is right, and the deadlines of the authors' code give it. The main text,
+    which we lack, may treat the empty batch; the code does.
   correct: >-
     The number is $\lfloor V_iT_d\rfloor$, which is 0 for $V_i<1/T_d$. $T_d\ge1/v_{\min}$ excludes it. A zero gradient in its
     place is biased.
@@ -1094,11 +1103,12 @@
   paper: reisizadeh
   title: $\varepsilon$ above 1
   place: Section 7.1, step sizes
-  weight: condition
+  weight: addition
   printed: >-
     $\varepsilon=14/T^{1/2}$ and $15/T^{1/2}$
   reading: >-
-    From $T=225$ on both are at most 1. Above 1 nodes still come together as long as $\varepsilon<2/(1-\lambda_n)$.
+    These are tuned step sizes of an experiment, and the supplement does not give its $T$. From $T=225$ on both are at most 1.
+    Above 1 nodes still come together as long as $\varepsilon<2/(1-\lambda_n)$.
   correct: >-
     At $T=100$ they are 1.4 and 1.5, where the proof, as we reconstruct it, needs $\varepsilon\le1$.
   evidence: >-
@@ -1128,7 +1138,7 @@
   paper: reisizadeh
   title: Batches are whole
   place: Lemma 1 (vi)
-  weight: proof
+  weight: reconstruction
   printed: >-
     (Reconstructed.) $\E\frac1{|\mathcal S|}=\frac{\E[1/V]}{T_d}$
   reading: >-
@@ -1144,11 +1154,12 @@
   paper: reisizadeh
   title: Noise in proportion to the model
   place: Assumption 2
-  weight: condition
+  weight: addition
   printed: >-
     The quantizer is unbiased with variance at most $\sigma^2$.
   reading: >-
-    A grid with fixed spacing, as in the authors' code, has such a bound.
+    This is an assumption, not a claim about every quantizer. A grid with fixed spacing, as in the authors' code, has such a
+    bound.
   correct: >-
     Not every low-precision quantizer has. The variance of QSGD goes with $\norm x^2$ and is not bounded.
   evidence: >-
@@ -1160,11 +1171,11 @@
   paper: reisizadeh
   title: Messages of fixed length
   place: Assumption 2
-  weight: condition
+  weight: addition
   printed: >-
-    $\E[Q(x)]=x$ for every $x$.
+    The quantizer is assumed to be unbiased.
   reading: >-
-    Right while the models stay in a bounded set.
+    A grid without bounds meets the assumption, and so does a finite one while the models stay in its range.
   correct: >-
     Messages of a fixed length have finitely many meanings, and no model outside their convex hull can be their mean. A run
     has to count what is clipped.
@@ -1280,7 +1291,7 @@
   paper: reisizadeh
   title: Another contraction above 1
   place: Section 7.4, powers of $W_\varepsilon$
-  weight: condition
+  weight: addition
   printed: >-
     (Reconstructed.) $\norm{J-W_\varepsilon^k}\le(1-\varepsilon(1-\beta))^k$
   reading: >-
@@ -1339,8 +1350,8 @@
   correct: >-
     $h_1$ contains $\delta$, so $\frac{\delta dD_\infty^2}{2\eta T}$ is left over.
   evidence: >-
-    The $f$ of D2 with $\delta=100{,}000$ and 100 steps: $x$ hardly moves, the regret is 0.5, and without this term the
-    theorem says 0.265, even with $D_\infty^2$.
+    The $f$ of D2 with $\delta=100{,}000$ and 100 steps: $x$ hardly moves, and the average regret is 0.5. The display of A.2
+    that still has $D_\infty^2$ bounds it by 0.265, and Theorem 4.3 as printed by 0.355.
   test: tests/papers/xu/test_errata_regret.py::test_D3_what_delta_costs_is_missing
   chapter: adaptive/regret
 - id: D4
@@ -1359,23 +1370,24 @@
     $f=x^2/2$ from 1, $q=f'$, $\delta=1$, one step: at $\eta=100$ the regret is 1200.5 and the right-hand side of Proposition
     3.1 is 0.26. It fails at $\eta=\frac2{1+2L}$, too: $f=3x$ on $[-1.5,0]$, $q\in\{0,100\}$, $P(q=100)=0.03$, $\delta=1$,
     $\eta=2$, one step from 0, regret 4.365 against 3.735. This example rests on the interval; without a constraint we know
-    none at that step size.
+    none at that step size. Its step is (14) on the interval; with (16), which does not project, the regret is 4.322.
   test: tests/papers/xu/test_errata_regret.py::test_D4_half_of_the_bregman_divergence_is_lost
   chapter: adaptive/regret
 - id: D5
   paper: xu
   title: When $\psi_t$ is 1-strongly convex
   place: Theorem 4.3
-  weight: condition
+  weight: addition
   printed: >-
     $\psi_t$ is 1-strongly convex.
   reading: >-
-    A true condition, if it is kept in mind when $\delta$ is chosen.
+    The theorem states this condition.
   correct: >-
     It means $H_t\succeq I$ for every $t$, which $\delta\ge1$ ensures, while (9) asks for a small $\delta$. For smaller
     $\delta$ take $\eta\le\frac1{1+L/\delta}$.
   evidence: >-
-    $f=x^2/2$ from 0.001, $\delta=0.001$, $\eta=\frac12$, one step: $f(x_2)=0.031$, and the bound is 0.0005.
+    Outside the theorem's hypotheses, $f=x^2/2$ from 0.001 with $\delta=0.001$ and $\eta=\frac12$ has $f(x_2)=0.031$. The
+    right side of the corrected Proposition 3.1 is 0.0005; with the shorter step it is a bound.
   test: tests/papers/xu/test_errata_regret.py::test_D5_one_strongly_convex_means_delta_at_least_1
   chapter: adaptive/regret
 - id: D6
@@ -1392,7 +1404,8 @@
     pays for it.
   evidence: >-
     $q\in\{0,1\}$, $P(q=1)=0.1$, $f'=0.1$, $\delta=0.001$: the left-hand side is 9.0809, the right-hand side 0.0999. In
-    $1/H_{t-1}$ they are 90 and 100.
+    $1/H_{t-1}$ they are 90 and 100. A.1 assumes $H_t\succeq I$: with $q\in\{0,1000\}$ and $\delta=1$ that holds, and all four
+    numbers are 1,000 times as large.
   test: tests/papers/xu/test_errata_regret.py::test_D6_the_variance_step_is_false
   chapter: adaptive/regret
 - id: D7
@@ -1407,7 +1420,8 @@
   correct: >-
     $\E[q_t]=f'_t(x_t)$, and Proposition 3.2 for $f_t(x_t)$.
   evidence: >-
-    $f=50x^2$ and $q=\pm1$ at $x_1=0$: the regret at $x_1$ is 0, at $x_2$ it is 12.5, and the right-hand side is 0.5.
+    $f=50x^2$, $\delta=\eta=1$ and $q=\pm1$ at $x_1=0$: the regret at $x_1$ is 0, at $x_2$ it is 12.5, and the printed
+    right-hand side is 0.25.
   test: tests/papers/xu/test_errata_regret.py::test_D7_proposition_3_2_is_about_x_t
   chapter: adaptive/regret
 - id: D8
@@ -1524,14 +1538,14 @@
   paper: xu
   title: Messages are biased
   place: Section 3.3, Theorems 4.3 and 4.4
-  weight: condition
+  weight: addition
   printed: >-
     $Q$ is an unbiased quantization function, and $\E[q_t]=f'_t(x_t)$.
   reading: >-
-    True of TernGrad without masks.
+    These are stated hypotheses, which TernGrad without masks meets. The paper does not call the threshold quantizer unbiased.
   correct: >-
-    With masks $\E[q_t]$ is the mean of what was selected. The threshold quantizer, which the paper recommends, is
-    deterministic and biased, so the theorems do not cover it.
+    With the masks of Algorithm 1, $\E[q_t]$ is the mean of what was selected, even if $Q$ is unbiased. The threshold
+    quantizer, which the paper recommends, is deterministic and biased. The proofs cover neither.
   evidence: >-
     Two workers, $\lambda=0.1$, TernGrad twice: the mean gradient is $(0.11,0.025,0.085)$ and $\E[q_t]=(0.15,0.025,0.06)$. The
     vector $(4,1)$ is sent as $(4,0)$, always. QRDA by thresholds twice stays 0.008 to 0.02 above the minimum of a small
@@ -1542,11 +1556,12 @@
   paper: xu
   title: Nothing bounds the iterates beforehand
   place: Theorem 4.3
-  weight: condition
+  weight: addition
   printed: >-
-    $D_\infty=\max_t\norm{x^*-x_t}_\infty$, as a constant.
+    $D_\infty=\max_{t\le T}\norm{x^*-x_t}_\infty$
   reading: >-
-    On a bounded $\chi$, with projected steps, it is one.
+    The theorem defines it from the run, and does not call it a constant. On a bounded $\chi$, with projected steps, it is at
+    most the diameter.
   correct: >-
     Otherwise it is known only after the run, and may grow.
   evidence: >-
@@ -1622,14 +1637,15 @@
   paper: xu
   title: Networks cannot start at zero
   place: (15), (17), and networks in Section 5
-  weight: condition
+  weight: addition
   printed: >-
     The update (17) for all experiments.
   reading: >-
-    The paper speaks of a random start, so its code must have kept one in some way that the text does not give.
+    The paper starts its networks at random. It does not say whether (17) is centred at that start.
   correct: >-
-    (17) forgets $x_1$ after one step and holds $x$ at 0, where the units of a layer are alike and stay so. A network needs
-    another centre, $\psi_t(x-x_1)$, and then $x_{t+1}=\frac\eta{H_t}\operatorname{soft}_{t\lambda}\bigl(\frac{H_tx_1}\eta-\sum q\bigr)$.
+    (17) is centred at 0, and depends on $x_1$ only through the gradients. From $x_1=0$ the units of a layer are alike and
+    stay so. To retain a random start, use $\psi_t(x-x_1)$, which gives
+    $x_{t+1}=\frac\eta{H_t}\operatorname{soft}_{t\lambda}\bigl(\frac{H_tx_1}\eta-\sum q\bigr)$.
   evidence: >-
     Five hidden units from 0: at first there is no gradient for their weights at all, and after 30 steps the units differ by
     less than $10^{-12}$. Around random weights they differ.
@@ -1639,13 +1655,14 @@
   paper: xu
   title: Gradients at zeros
   place: Section 3.2, General Framework
-  weight: condition
+  weight: addition
   printed: >-
     Gradients of parameters that are 0 before and after the update are unnecessary.
   reading: >-
-    True in mirror descent with $H_t=I$, where such a gradient changes nothing.
+    This motivates the masks; the paper does not claim that they leave the iterates unchanged. With one worker, in mirror
+    descent with $H_t=I$, they do.
   correct: >-
-    In (13) it is missing from $c_t$, and in (17) from the sum, which is all that dual averaging has.
+    In (13) such a gradient is missing from $c_t$, and in (17) from the sum, which is all that dual averaging has.
   evidence: >-
     Linear losses, one worker, 32 bits, 400 steps: RDA adagrad ends with 4 coordinates, with the mask of Algorithm 1 with 2,
     where one of size 0.36 is missing; with error feedback, which delivers later what was left out, with all 4.
@@ -1698,8 +1715,8 @@
   correct: >-
     $x_{t+1}$ has seen $f_t$, so $\E f_t(x_{t+1})$ is not $\E f(x_{t+1})$. It holds with $f$ for $f_t$, or at $x_t$.
   evidence: >-
-    $f_t=(x\mp1)^2/2$ by a fair coin, one step from $x^*=0$: the average regret at $x_2$ is −0.219, and $f(\bar x)-f(x^*)$ is
-    0.031.
+    $f_t=(x\mp1)^2/2$ by a fair coin, $\delta=1$, the printed $\eta=\frac23$, one step from $x^*=0$: the average regret at
+    $x_2$ is −0.278, and $f(\bar x)-f(x^*)$ is 0.056.
   test: tests/papers/xu/test_errata_regret.py::test_D27_f_t_at_x_next_says_nothing_of_f
   chapter: adaptive/regret
 - id: D28
@@ -1726,11 +1743,13 @@
   printed: >-
     "For some small fixed $\delta\ge0$."
   reading: >-
-    The proof sets $\delta$ large enough; the theorem does not repeat it.
+    Lemma 4.2, on which the theorem rests, states the condition, and A.4 sets a large $\delta$. Only the theorem does not
+    repeat it.
   correct: >-
     $\delta\ge\max_t\norm{q_t}_\infty$ almost surely.
   evidence: >-
-    $q=1,1,1,1,-100$, $\eta=1$, $\delta=10^{-9}$, $x^*=0$: the regret is 195.9, and the corrected bound 100.0.
+    Losses $q_tx$ with $q=1,1,1,1,-100$, drawn from data of mean 0, so that $x^*=0$ is a minimiser. With $\eta=1$ and
+    $\delta=10^{-9}$ the total regret is 195.9, and $T$ times the printed bound is 111.8.
   test: tests/papers/xu/test_errata_regret.py::test_D29_theorem_4_4_needs_a_large_delta
   chapter: adaptive/regret
 - id: D30
@@ -1745,7 +1764,7 @@
   correct: >-
     $x_1=0$ is used twice: in (27) at $t=0$, and for $\sum\phi(x_t)\le\sum\phi(x_{t+1})$.
   evidence: >-
-    $f=x^2/2$ from $x_1=10$, $T=1$, $\eta=1$: the regret is 50 and the bound 10.
+    $f=x^2/2$ from $x_1=10$, $T=1$, $\eta=1$, $\delta=10$: the regret is 50 and the printed bound 5.
   test: tests/papers/xu/test_errata_regret.py::test_D30_theorem_4_4_needs_x_1_to_be_0
   chapter: adaptive/regret
 - id: D31
@@ -1790,11 +1809,11 @@
   paper: xu
   title: The rule of thumb on text
   place: Section 3.5
-  weight: condition
+  weight: addition
   printed: >-
     Most gradients are nearly Gaussian, and $\Delta=\frac{0.75}d\sum_i|v_i|$.
   reading: >-
-    The sentence is about networks, where the paper shows histograms.
+    The paper states this as an assumption, and supports it with histograms of a network.
   correct: >-
     A batch of texts has a gradient of mostly zeros. Averaged over all $d$ coordinates the rule keeps nearly every nonzero.
     Which rule the paper used on text its errors do not tell.
@@ -1892,12 +1911,13 @@
   paper: xu
   title: The step size acts on both methods
   place: remark at the end of Section 4
-  weight: condition
+  weight: reading
   printed: >-
     In QCMD adagrad $\eta$ and $\lambda$ control the sparsity of models, while QRDA adagrad controls it only through
     $\lambda$.
   reading: >-
-    Of the two closed forms, only CMD's has $\eta$ in its threshold.
+    Of the two closed forms, only CMD's has $\eta$ in its threshold. And Section 5.1 says of QRDA only that $\eta$ has less
+    effect than $\lambda$.
   correct: >-
     In a run $\eta$ matters to both, because gradients depend on it. Given the gradients, and from $x_1=0$, it decides no
     zero of either.

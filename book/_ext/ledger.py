@@ -36,9 +36,11 @@ WEIGHTS = {  # how much an erratum matters, most first
     "proof": "The statement holds, but a step of its proof fails",
     "constant": "A number changes, but not the conclusions",
     "reading": "Open to more than one reading",
+    "reconstruction": "Concerns our reconstruction of a missing display",
     "addition": "No error; a note for implementers",
     "slip": "A misprint",
 }
+NOTES = {"reading", "reconstruction", "addition"}  # weights that establish no error of a paper
 CITATIONS = {"lin": "lin2022", "mayekar": "mayekar2020limits", "reisizadeh": "reisizadeh2019", "xu": "xu2022"}
 
 
@@ -183,7 +185,8 @@ class Errata(Ledger):
         yield from (f"**The paper**, {words(entry['place'])}: {words(entry['printed'])}", "")
         yield from (f"**Charitable reading.** {words(entry['reading'])}", "")
         weight = WEIGHTS[entry["weight"]]
-        yield from (f"**Correction** ({weight[0].lower()}{weight[1:]}). {words(entry['correct'])}", "")
+        heading = "Note" if entry["weight"] in NOTES else "Correction"
+        yield from (f"**{heading}** ({weight[0].lower()}{weight[1:]}). {words(entry['correct'])}", "")
         where = f"{link(entry['chapter'])}, `{entry['test'].rpartition('::')[2]}`"
         yield from (f"**Evidence.** {words(entry['evidence'])} ({where})", "::::", "")
 

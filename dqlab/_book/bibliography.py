@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from collections import defaultdict
+from string import ascii_lowercase
 
 Entry = dict[str, str]
 ENTRY = re.compile(r"^@\w+\{([^,\s]+),(.*?)^\}", re.DOTALL | re.MULTILINE)
@@ -13,11 +15,20 @@ COMBINING = {"'": "\u0301", "`": "\u0300", "^": "\u0302", '"': "\u0308", "~": "\
 
 
 def parse_entries(bibtex: str) -> dict[str, Entry]:
-    """Return the fields of every entry, by citation key."""
-    return {
+    """Return the fields of every entry, by citation key. Years that would give equal citations get a letter: 2020a."""
+    entries = {
         key: {name.lower(): decode_tex(value) for name, value in FIELD.findall(body)}
         for key, body in ENTRY.findall(bibtex)
     }
+    by_citation: dict[tuple[str, str], list[Entry]] = defaultdict(list)
+    for entry in entries.values():
+        if "author" in entry and "year" in entry:
+            by_citation[format_authors(entry), entry["year"]].append(entry)
+    for group in by_citation.values():
+        if len(group) > 1:
+            for index, entry in enumerate(group):
+                entry["year"] += ascii_lowercase[index]
+    return entries
 
 
 def decode_tex(text: str) -> str:

@@ -114,13 +114,15 @@ def test_errata_that_are_mentioned_exist():
 
 
 PAGES = {
-    "index": "# Home\n\n:::{toctree}\nbook/appendix/errata\nbook/part/chapter\n:::\n",
+    "index": "# Home\n\n:::{toctree}\nbook/appendix/errata\nbook/part/chapter\n:::\n\n:::{bibliography}\n:::\n",
     "book/appendix/errata": "# Errata\n\n:::{errata}\n:::\n",
     "book/part/chapter": """# Chapter
 
 (D34 on the page [Errata](../appendix/errata.md).) See [Errata](../appendix/errata.md), D18, and (Errata D1).
 
 A8 and A9 on the page Errata, a sign (D14), [what is corrected](../appendix/errata.md), and `Errata B1`.
+
+{cite:p}`mayekar2020limits`, {cite:t}`mayekar2020ratq`, {cite:p}`lin2022`.
 """,
 }
 
@@ -133,7 +135,8 @@ def pages(tmp_path_factory):
         (source / name).parent.mkdir(parents=True, exist_ok=True)
         (source / f"{name}.md").write_text(text, encoding="utf8")
     settings = {
-        "extensions": ["myst_parser", "sphinxcontrib.bibtex", "ledger"],
+        "extensions": ["myst_parser", "sphinxcontrib.bibtex", "ledger", "citation_years"],
+        "bibtex_reference_style": "author_year",
         "bibtex_bibfiles": [str(ROOT / "book" / "references.bib")],
         "myst_enable_extensions": ["colon_fence", "dollarmath"],
         "suppress_warnings": ["myst.xref_missing"],  # chapters that are not here
@@ -165,6 +168,22 @@ def test_mentions_of_errata_lead_to_their_entries(pages):
         ("a9", "A9 on the page Errata"),
         ("d14", "D14"),
     ]
+
+
+def test_papers_of_the_same_authors_and_year_get_letters(pages):
+    chapter = re.sub(r"<[^>]*>", "", pages["book/part/chapter"])
+    assert "Tyagi, 2020a]" in chapter and "Tyagi [2020b]" in chapter and ", 2022]" in chapter
+    assert "2020a" in pages["index"] and "2020b" in pages["index"]
+
+
+def test_an_entry_without_an_error_is_called_a_note(pages):
+    blocks = previews.blocks_of(pages["book/appendix/errata"])
+    assert ">Note<" in blocks["erratum-d5"] and ">Correction<" in blocks["erratum-b1"]
+
+
+def test_no_paper_is_blamed_for_our_reconstruction():
+    weights = {entry["weight"] for entry in ERRATA if "reconstruct" in entry["printed"].lower()}
+    assert weights and weights <= ledger.NOTES
 
 
 def errata_in(text, names):

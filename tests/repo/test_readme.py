@@ -2,7 +2,6 @@
 
 import csv
 import re
-from collections import Counter
 
 import numpy as np
 import pytest
@@ -65,12 +64,17 @@ def test_the_remark_on_qsgd_follows_from_the_measured_tables():
         assert f"{verb} {min(ratios):g} to {max(ratios):g} times as fast" in page
 
 
-def test_the_counts_and_the_codecs_gains_are_the_books():
+def test_the_results_that_fail_are_those_of_the_errata():
     import ledger
 
-    weights = Counter(entry["weight"] for entry in ledger.load("errata"))
-    sentence = "{statement} change a statement, {condition} add a missing condition or case, and {proof} repair a proof"
-    assert sentence.format(**weights) in README
+    page = (ROOT / "book" / "appendix" / "errata.md").read_text(encoding="utf8")
+    results = re.findall(r"^- \*\*\w+ et al\., (.*?)\.?\*\*", page, flags=re.M)
+    assert results and all(result in README for result in results)
+    refuted = {entry["id"] for entry in ledger.load("errata") if entry["weight"] == "statement"}
+    assert refuted <= {name for _, _, name in ledger.mentions(page)}
+
+
+def test_the_counts_and_the_codecs_gains_are_the_books():
     assert f"{len(CHAPTERS)} lessons" in README
     page = (ROOT / "book" / "appendix" / "real-models.md").read_text(encoding="utf8")
     lead, close = re.findall(r"[\d.]+ to [\d.]+ dB", README)

@@ -1,6 +1,7 @@
 """What the converses of Lin, Kostina and Hassibi say too much or leave unsaid, each with a number that shows it."""
 
 import math
+from fractions import Fraction
 from typing import NamedTuple
 
 import numpy as np
@@ -9,6 +10,7 @@ import pytest
 from dqlab import algorithms, problems, quantizers
 from dqlab.experiments import lin as experiments
 from dqlab.theory import lin
+from tests.papers.lin.hypotheses import assert_in_class
 from tests.support.lin import outside_span
 
 
@@ -72,6 +74,7 @@ def test_B16_truncation_leaves_the_tail():
     """(56) on a chain of 60 coordinates with 12 kept: the factor is 1, however many bits the 12 get."""
     kappa, n, kept = 25.0, 60, 12
     p = problems.nesterov_chain(kappa, 1.0, n)
+    assert_in_class(p, 0.0, D=1.0)
     tail = float(np.linalg.norm(p.minimiser[kept:]))
     assert tail == pytest.approx(lin.nesterov_distance(kept, kappa), rel=1e-6) == pytest.approx(0.0077, abs=5e-5)
     ends = []
@@ -88,8 +91,31 @@ def test_B16_truncation_leaves_the_tail():
         assert np.linalg.norm(error) < 1e-4 * tail  # the kept coordinates do converge
         assert run.inputs[-1] > 1e4 * run.ranges[-1]  # |u_t| <= r_t, which the theorems need, fails by the tail
         ends.append(run.distance[-1])
+        # The paper makes the claim for Theorems III.2 and III.3, so run their methods with their ranges.
+        constants = kappa, math.log2(levels), math.sqrt(kept)
+        t = np.arange(100)
+        for method, factor, ranges in (
+            (algorithms.dq_agd, lin.dq_agd_contraction_factor, lin.dq_agd_dynamic_range(t, *constants, p.L)),
+            (algorithms.dq_hb, lin.dq_hb_contraction_factor, lin.dq_hb_dynamic_range(t, *constants, p.L, alpha=1.0)),
+        ):
+            run = method(p, q, steps=t.size, ranges=ranges, record="iterates")
+            assert factor(*constants) < 0.9 and not run.outside.any()
+            assert not run.iterates[:, kept:].any() and (run.distance >= tail * (1 - 1e-12)).all()
     assert ends == pytest.approx([tail] * 3)
     assert quantizers.search_covering_radius(Truncated(4096, 2, 3), starts=20) >= 1 - 1e-6  # rho' of (56) itself is 1
+
+
+def assert_bisects(best, left, right, L=100, mu=1, D=1):
+    """NQ-GD with two cells, in exact arithmetic, on a function with the curvatures `left` and `right` around `best`."""
+    x = Fraction(0)
+    assert mu <= left <= L and mu <= right <= L and abs(x - best) <= D  # (13)-(15)
+    for t in range(100):
+        r = Fraction(L * D, 2**t)
+        u = (right if x > best else left) * (x - best)  # (48) and (49), without past errors
+        assert abs(u) <= r
+        q = r / 2 if u >= 0 else -r / 2  # (7)
+        x -= q / L  # (50)
+        assert abs(x - best) <= Fraction(D, 2 ** (t + 1))
 
 
 def test_N10_the_worker_may_dictate():
@@ -99,6 +125,9 @@ def test_N10_the_worker_may_dictate():
     curvature and minimiser, the minimisers that leave no error at step 0 among them, and a logistic regression.
     """
     kappa, levels, steps = 100.0, 4, 22
+    for best in (Fraction(k, 7) for k in range(-7, 8)):
+        for curvatures in ((1, 1), (1, 100), (100, 1), (100, 100)):
+            assert_bisects(best, *curvatures)
     cases = [experiments.quadratic([x], kappa, 1.0) for x in np.linspace(-1, 1, 41)]
     flat = [
         problems.LeastSquares(np.eye(1), np.array([x]), x * x / 2, np.array([x]), kappa, 1.0) for x in (-1.0, 0.3, 1.0)
@@ -110,6 +139,7 @@ def test_N10_the_worker_may_dictate():
     paths.append((logistic, experiments.dictation(logistic, levels, steps, D=reach), reach))
     worst = 0.0
     for p, path, D in paths:
+        assert_in_class(p, path.iterates[0], D)
         eta = lin.gd_stepsize(p.L, p.mu)
         q = path.inputs + path.errors
         assert np.allclose(np.diff(path.iterates, axis=0), -eta * q, atol=1e-13 * D)  # (50)
@@ -134,6 +164,7 @@ def test_N10_the_worker_may_dictate():
 def test_N11_finite_T_gap_where_the_two_terms_meet():
     """At sigma_GD = 2**-R (rho_n = 1) the bound (96) leaves a gap ln(1 + eta L T) / T, which is not O(1/T)."""
     T = np.array([10, 100, 1000])
+    assert lin.gd_contraction_factor(3.0) == 2**-1.0  # a case that (82) includes
     log_gap = np.log(lin.dq_gd_distance(T, 3.0, 1.0, 1.0)) - T * np.log(lin.converse_contraction_factor(3.0, 1.0))
     assert np.allclose(log_gap, np.log(1 + 1.5 * T)) and log_gap.round(2).tolist() == [2.77, 5.02, 7.31]
 

@@ -8,6 +8,7 @@ import pytest
 from dqlab import algorithms, problems
 from dqlab.experiments import lin as experiments
 from dqlab.theory import lin
+from tests.papers.lin.hypotheses import assert_in_class
 
 
 def test_B1_heavy_ball_cycles():
@@ -27,6 +28,13 @@ def test_B1_heavy_ball_cycles():
     for ramp in (0.0, 0.05, 0.2, widest):
         p = problems.FlatStretch(25.0, 1.0, 1.0, 2.0, ramp)
         run = algorithms.hb(p, x0=[3.3], steps=400, record="iterates")
+        assert_in_class(p, 3.3, D=3.3)
+        assert (run.stepsize, run.momentum) == pytest.approx((1 / 9, 4 / 9))  # (43) and (44)
+        assert run.iterates[1, 0] == pytest.approx(3.3 - slope(3.3) / 9)  # x_{-1} = x_0
+        if ramp:  # Lemma B.8 needs a continuous second derivative; this one is Lipschitz
+            grid, spacing = np.linspace(0.5, 2.5, 1001, retstep=True)
+            second = np.diff([problems.gradient(p, [x])[0] for x in grid]) / spacing
+            assert np.abs(np.diff(second)).max() <= (p.L - p.mu) / ramp * spacing + 1e-8
         assert sorted(run.iterates[-3:, 0]) == pytest.approx(sorted(map(float, cycle)), abs=1e-12)
     steep, flat = (lin.hb_matrix(curvature, 25.0, 1.0) for curvature in (25.0, 1.0))
     assert lin.spectral_radius(steep) == pytest.approx(2 / 3, abs=1e-6)
@@ -36,7 +44,7 @@ def test_B1_heavy_ball_cycles():
 
 
 def test_B17_what_is_optimal():
-    """Nesterov's bound sigma_HB is not attained over F: the exact minimax distance falls by 1 - 1 / sqrt(kappa) a step."""
+    """Uniformly over F, unlike in (1), the exact minimax distance falls by 1 - 1 / sqrt(kappa) a step."""
     exact = np.array([lin.minimax_distance(t, 25.0) for t in range(61)])
     assert exact[1] == pytest.approx(lin.gd_contraction_factor(25.0))  # one step: gradient descent is optimal
     assert exact[60] / exact[59] == pytest.approx(0.8, abs=1e-5)

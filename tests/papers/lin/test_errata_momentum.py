@@ -9,6 +9,7 @@ import pytest
 import dqlab as dq
 from dqlab import algorithms, problems, quantizers
 from dqlab.theory import lin
+from tests.papers.lin.hypotheses import assert_in_class
 from tests.support.lin import replay
 
 KAPPA = 10.0
@@ -100,6 +101,8 @@ def test_B7_error_against_range():
         with warnings.catch_warnings():
             warnings.simplefilter("ignore", UserWarning)
             run = algorithm(p, q, steps=1, x0=p.minimiser, D=1.0, record="iterates")  # u_0 = 0: the corner of a cell
+        assert_in_class(p, run.iterates[0], D=1.0)  # Lemmas B.6 and B.9 have no condition on the rate
+        assert not run.outside.any()
         inputs, sent = replay(p, run)
         assert run.ranges[0] == pytest.approx(r_0)
         assert np.linalg.norm(sent[0] - inputs[0]) == pytest.approx(2 * r_0)  # rho' = 2
@@ -123,6 +126,7 @@ def test_B9_resonance():
     """At R = R_2 exactly p(sigma) = 0, so (118) divides by zero; the solution there has the term t sigma**t."""
     rho = 4.0
     rate, t = lin.dq_agd_lossless_threshold(KAPPA, rho), np.arange(400)
+    assert rho >= 1 and rate > 0  # all that Lemma B.6 asks of the quantizer
     sigma, gamma = lin.agd_contraction_factor(KAPPA), lin.agd_momentum(KAPPA)
     assert abs(lin.momentum_polynomial(sigma, rate, rho, gamma)) < 1e-15
     by_steps = recursion(lin.agd_distance(t, KAPPA), rho * 2**-rate, gamma)

@@ -9,6 +9,7 @@ import pytest
 import dqlab as dq
 from dqlab import algorithms, problems, quantizers
 from dqlab.theory import lin
+from tests.papers.lin.hypotheses import assert_in_class
 
 
 def test_B18_every_worker_must_start_within_D():
@@ -16,15 +17,19 @@ def test_B18_every_worker_must_start_within_D():
     p = problems.worker_least_squares([8.0, 8.0, 2.0], 1.0, dq.stream(0, "B18"), n=16, spread=1.0)
     step = np.zeros(16)
     step[0] = 0.01
-    x0, rates = p.minimiser + step, np.full(3, 10.0)
+    x0 = p.minimiser + step
+    assert_in_class(p, x0, D=0.01)
+    rates, _ = lin.waterfilling(p.worker_L, 28.0)  # (67), which the theorem prescribes
+    assert rates == pytest.approx([10, 10, 8])
+    scalar = [quantizers.UniformScalar(round(2**rate), 16) for rate in rates]
     options = {"x0": x0, "steps": 300, "record": ()}
-    with_f_alone = algorithms.nq_gd_workers(p, quantizers.UniformScalar(1024, 16), D=0.01, **options)
+    with_f_alone = algorithms.nq_gd_workers(p, scalar, D=0.01, **options)
     assert with_f_alone.outside[0].all()
     assert (with_f_alone.inputs[0] / with_f_alone.ranges[0]).max() == pytest.approx(29.4, abs=0.1)
     radius = lin.nq_gd_workers_radius(p.worker_L, p.mu, rates, 4.0, D=0.01)
-    assert radius == pytest.approx(0.00048) and with_f_alone.distance[-1] == pytest.approx(0.27, abs=0.01)
+    assert radius == pytest.approx(0.00065, abs=5e-6) and with_f_alone.distance[-1] == pytest.approx(0.27, abs=0.01)
     D = p.reach(x0)
-    repaired = algorithms.nq_gd_workers(p, quantizers.UniformScalar(1024, 16), **options)
+    repaired = algorithms.nq_gd_workers(p, scalar, **options)
     assert not repaired.outside.any() and p.spread <= 2 * D
     assert repaired.distance[-1] <= lin.nq_gd_workers_radius(p.worker_L, p.mu, rates, 4.0, D)
 

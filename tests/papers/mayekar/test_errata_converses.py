@@ -103,6 +103,8 @@ def test_A24_r_star_depends_on_T_while_T_is_small():
     assert mayekar.accuracy(16 * 1024, 1024, math.inf) == 1.0
     assert mayekar.accuracy(16 * d, d, math.inf) == 1.0 and mayekar.precision_lower_bound(d, math.inf) == 10.0
     few, many = 16 * d, 512 * d
+    for c1 in (1.0, 10.0):  # the paper leaves c_1 open, and allows T = 1
+        assert mayekar.precision_lower_bound(d, math.inf, c1) > 1 and 4 * c1 * math.sqrt(d) >= 1
     assert mayekar.error_lower_bound(few, 1, d, math.inf) < mayekar.accuracy(few, d, math.inf)
     assert mayekar.error_lower_bound(many, 9, d, math.inf) > mayekar.accuracy(many, d, math.inf)
 

@@ -45,6 +45,10 @@ def test_A20_in_one_dimension_the_logarithm_is_zero():
     D = B = 1.0
     assert theory.oracle_error_bound(1, 1.5, D, B, steps=1) == 0.0
     delta, answers = 0.25, np.linspace(-D / 2, D / 2, 101)
+    assert np.ptp(answers) <= D
+    for alpha in (1, -1):  # the answers +-B meet (2), and their mean is the slope, as (1) requires
+        plus = (1 + 2 * delta * alpha) / 2
+        assert 0 <= plus <= 1 and plus * B - (1 - plus) * B == 2 * B * delta * alpha
     risk = 0.0
     for sign in (1, -1):  # what the oracle said
         chance = {alpha: 0.5 * (1 + 2 * delta * alpha * sign) / 2 for alpha in (1, -1)}
@@ -92,7 +96,7 @@ def _second_moment_bound(quantizer, bound, norm, order):
 
 
 def test_A22_a_biased_quantizer_can_have_any_alpha():
-    """Q = 0 sends nothing and has alpha_0 = 0, so Theorem 2.3 as it stands promises the minimum; no run leaves its start."""
+    """Q = 0 sends nothing and has alpha_0 = 0, yet no run leaves its start. Theorem 2.3 excludes it as biased."""
     o, quantizer = oracle("absolute loss"), Silent(12)
     alpha = math.sqrt(dqq.second_moment_bound(quantizer, o.bound, 2, 2))
     assert theory.oracle_error_bound(12, 2, o.diameter, alpha, steps=100) == 0.0

@@ -62,6 +62,8 @@ def test_A17_padding_costs_bits():
     """RATQ's transform takes a power of two. Filled up to one, d = 1540 needs more than Theorem 3.1 says; cut down to one, no d does."""
     order = 1.99 / 0.99
     q = dqq.SplitLq(1.0, 1540, order)
+    assert 1 <= order / (order - 1) < 2  # the only hypothesis of part 2
+    assert q.entries == 1540 // mayekar.delta_1(1540, order)  # the printed d / Delta_1
     assert (q.entries, q.large.size) == (513, 1024)
     assert dqq.nbits(q) == 10256 > mayekar.split_bits_bound(1540, order) == 9242
     assert dqq.nbits(dqq.SplitLq(1.0, 1540, order, sharp=True)) == 7956

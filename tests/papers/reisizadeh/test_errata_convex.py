@@ -35,6 +35,10 @@ def test_C16_a_step_of_exactly_2_over_K_does_not_converge():
     problem = DecentralisedQuadratics([[1.0], [1.0]], [[[1.0]], [[-1.0]]])
     mixing = Mixing.from_matrix([[0.5, 0.5], [0.5, 0.5]])
     assert 1.0 == pytest.approx(2 / theory.penalty_smoothness(1.0, problem.L, mixing.last))
+    W = mixing.dense()
+    assert np.array_equal(W, W.T) and np.allclose(W.sum(axis=1), 1)  # Assumption 1
+    assert np.linalg.eigvalsh(W) == pytest.approx([0, 1])
+    assert 0 < problem.mu <= problem.L  # smooth and strongly convex
     best = experiments.penalty_modes(problem, mixing, 1.0).minimiser
     assert best.ravel() == pytest.approx([0.5, -0.5])
     U, seen = np.zeros((2, 1)), []

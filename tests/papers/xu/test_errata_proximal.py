@@ -35,6 +35,7 @@ def test_D38_delta_must_be_positive():
     q = np.empty(problem.dim)
     sample_gradient(problem, 0, np.zeros(problem.dim), 20, dq.stream(0, "batch"), q)
     assert (q == 0).mean() == pytest.approx(0.975, abs=0.001)
+    assert not theory.scales(q[None], delta=0.0)[1][q == 0].any()  # (13) with a delta that (9) allows
     with np.errstate(invalid="ignore"):
         assert np.isnan(q / np.abs(q)).mean() == (q == 0).mean()
     with pytest.raises(ValueError, match="delta: expected numbers > 0.*divides by 0"):

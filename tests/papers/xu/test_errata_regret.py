@@ -8,13 +8,16 @@ import pytest
 from dqlab.theory import xu as theory
 
 
-def valley(L, far, delta, T, printed):
+def valley(L, far, delta, T):
     """T steps of QCMD adagrad on f(x) = L (x - far)**2 / 2 from 0, exact gradients: eta, x, q, and the mean of f(x_{t+1})."""
-    eta, x, q = theory.cmd_stepsize(L, delta=1.0, printed=printed), [0.0], []
+    eta, x, q = theory.cmd_stepsize(L, delta=1.0, printed=True), [0.0], []
     for _ in range(T):
         q.append(L * (x[-1] - far))
         x.append(x[-1] - eta * q[-1] / (delta + math.sqrt(np.square(q).sum())))
     x, q = np.array(x)[:, None], np.array(q)[:, None]
+    assert eta == pytest.approx(2 / (1 + 2 * L))  # the hypotheses of Theorem 4.3: its step size,
+    assert theory.scales(q, delta).min() >= 1  # a 1-strongly convex psi_t,
+    assert np.allclose(q, L * (x[:-1] - far))  # and unbiased gradients of an L-smooth loss
     return eta, x, q, float((L * (x[1:] - far) ** 2 / 2).mean())
 
 
@@ -31,7 +34,7 @@ def test_D1_the_printed_G_grows_with_T():
 
 def test_D2_D_infinity_enters_squared():
     """f = (x - 10)**2 / 200, delta = 1000, exact gradients, one step: the regret is 0.49998, the printed bound 0.355, with D**2 2.65."""
-    eta, x, q, regret = valley(0.01, 10.0, 1000.0, 1, printed=True)
+    eta, x, q, regret = valley(0.01, 10.0, 1000.0, 1)
     D, G = np.abs(x[:-1] - 10).max(), theory.gradient_bound(q, printed=True)[-1]
     bound = theory.theorem_4_3(1, 1, G, D, 1000.0, eta, printed=True)
     assert round(regret, 5) == 0.49998 and bound == pytest.approx(0.355) and D == 10
@@ -39,11 +42,13 @@ def test_D2_D_infinity_enters_squared():
 
 
 def test_D3_what_delta_costs_is_missing():
-    """The same with delta = 1e5 and 100 steps: the regret is 0.5, Theorem 4.3 without the term in delta 0.265, even with D**2."""
-    eta, x, q, regret = valley(0.01, 10.0, 1e5, 100, printed=True)
+    """The same with delta = 1e5 and 100 steps: the regret is 0.5, the bound of A.2 with D**2 0.265, Theorem 4.3 0.355."""
+    eta, x, q, regret = valley(0.01, 10.0, 1e5, 100)
     D, G = np.abs(x[:-1] - 10).max(), theory.gradient_bound(q)[-1]
-    without = (1 + D**2 / (2 * eta)) * G / 10
+    without = (1 + D**2 / (2 * eta)) * theory.path_length(q)[-1] / 100
     assert round(regret, 4) == 0.5 and round(without, 3) == 0.265
+    G_printed = theory.gradient_bound(q, printed=True)[-1]
+    assert theory.theorem_4_3(100, 1, G_printed, D, 1e5, eta, printed=True) == pytest.approx(0.355, abs=5e-4)
     # the display of A.2 that loses it, and the one with it
     drift = theory.drift(x, q, 1e5, [10.0])
     assert (drift > 1e4 * theory.drift_bound(q, D, 1e5, printed=True)).all()
@@ -70,10 +75,16 @@ def test_D4_half_of_the_bregman_divergence_is_lost():
         printed += chance * theory.proposition_3_1([[0.0], [x]], [[value]], 1.0, eta, [-1.5], printed=True)[0]
     assert eta == 2.0
     assert round(regret, 3) == 4.365 and round(printed, 3) == 3.735
+    values = np.array([0.0, 100.0])
+    chances = np.array([0.97, 0.03])
+    assert chances @ values == pytest.approx(slope)  # unbiased; delta = 1 makes psi_t 1-strongly convex
+    unprojected = -eta * values / (1.0 + values)  # (16); the bound does not depend on x_2
+    assert round(chances @ (slope * (unprojected + 1.5)), 3) == 4.322
 
 
 def test_D5_one_strongly_convex_means_delta_at_least_1():
     """f = x**2 / 2 from 0.001, delta = 0.001 = |q_1|, eta = 1/2: f(x_2) = 0.031 against 0.0005; with eta = 1 / (1 + L / delta) it holds."""
+    assert theory.scales([[0.001]], 0.001).max() < 1  # Theorem 4.3 excludes this example
     for eta, holds in ((theory.cmd_stepsize(1.0), False), (theory.cmd_stepsize(1.0, delta=0.001), True)):
         x = 0.001 - eta * 0.001 / 0.002
         bound = theory.proposition_3_1([[0.001], [x]], [[0.001]], 0.001, eta, [0.0])[0]
@@ -87,6 +98,8 @@ def test_D6_the_variance_step_is_false():
     step = theory.variance_step([0.0, 1.0], [0.9, 0.1], delta=1e-3)
     assert [round(value, 4) for value in step] == [9.0809, 0.0999, 90.0, 100.0]
     assert step.noise_now > 90 * step.square_now
+    scaled = theory.variance_step([0.0, 1000.0], [0.9, 0.1], delta=1.0)  # H_t >= 1, as A.1 assumes
+    assert list(scaled) == pytest.approx([1000 * value for value in step])
     # delta >= max |q| alone does not save it: q = 1 or -0.4, 0.2323 is not at most 0.2300
     mixed = theory.variance_step([1.0, -0.4], [0.3, 0.7], delta=1.0)
     assert mixed.noise_now > mixed.square_now and mixed.noise_now <= mixed.noise_before <= mixed.square_before
@@ -97,10 +110,10 @@ def test_D6_the_variance_step_is_false():
 
 
 def test_D7_proposition_3_2_is_about_x_t():
-    """f = 50 x**2, q = 1 or -1 at x_1 = 0: at x_1 the regret is 0, at x_2 it is 12.5, the bound 0.5. (And E[q_t] is a gradient, not a value.)"""
+    """f = 50 x**2, q = 1 or -1 at x_1 = 0: at x_1 the regret is 0, at x_2 it is 12.5, the bound 0.25. (And E[q_t] is a gradient, not a value.)"""
     moved = [theory.conjugate_gradient([-q], 1, 0.0, [2.0], 1.0)[0] for q in (1.0, -1.0)]
-    bound = theory.proposition_3_2([[1.0]], 1.0, 1.0, [0.0])[0]
-    assert np.mean([50 * x**2 for x in moved]) == 12.5 and bound == 0.5
+    bound = theory.proposition_3_2([[1.0]], 1.0, 1.0, [0.0], printed=True)[0]
+    assert np.mean([50 * x**2 for x in moved]) == 12.5 and bound == 0.25
 
 
 def test_D8_convexity_of_phi_at_x_t_is_not_what_is_used():
@@ -144,6 +157,8 @@ def two_sided_noise(T, eta, noise):
         at += np.abs(x).mean()
         slope = np.repeat(np.sign(x), 2)
         q = np.column_stack([np.repeat(q, 2, axis=0), slope + noise * np.tile([1.0, -1.0], x.size)])
+        assert np.array_equal(q[:, -1].reshape(-1, 2).mean(axis=1), np.sign(x))  # unbiased, given the past
+        assert np.abs(q).max() <= delta  # the hypothesis of Lemma 4.2
         x = -eta * q.sum(axis=1) / (delta + np.sqrt((q**2).sum(axis=1)))
         after += np.abs(x).mean()
     return at, after, q, delta
@@ -180,6 +195,7 @@ def test_D12_delta_is_compared_with_gradients_not_with_their_squares():
 def test_D13_lemma_4_2_is_about_the_inverse_of_H():
     """With eta / (2 H_{t-1}), eta = 3 and a thousand ones the sum is 42.68, its bound 31.62; without eta it is 28.45."""
     q = np.ones((1000, 1))
+    assert np.abs(q).max() <= 1.0  # delta = 1 meets the only hypothesis of the lemma
     printed, right = theory.lemma_4_2(q, 1.0, eta=3.0, printed=True), theory.lemma_4_2(q, 1.0)
     assert (round(printed.left[-1], 2), round(printed.right[-1], 2), round(right.left[-1], 2)) == (42.68, 31.62, 28.45)
     assert (theory.lemma_4_2(q, 1.0, eta=2.0, printed=True).left <= right.right).all()
@@ -201,13 +217,14 @@ def test_D16_nothing_bounds_D_infinity_beforehand():
 
 
 def test_D27_f_t_at_x_next_says_nothing_of_f():
-    """f_t = (x - 1)**2 / 2 or (x + 1)**2 / 2 by a fair coin, one step from x* = 0: the regret is -0.219, F - F* at the average 0.031."""
-    eta, regret, excess = theory.cmd_stepsize(1.0), [], []
+    """f_t = (x - 1)**2 / 2 or (x + 1)**2 / 2 by a fair coin, one step from x* = 0: the regret is -0.278, F - F* at the average 0.056."""
+    eta, regret, excess = theory.cmd_stepsize(1.0, printed=True), [], []
+    assert eta == pytest.approx(2 / 3)
     for b in (1.0, -1.0):
         x = eta * b / (1.0 + 1.0)  # q_1 = -b, H_1 = 2
         regret.append((x - b) ** 2 / 2 - b**2 / 2)
         excess.append(np.mean([(x - c) ** 2 / 2 - c**2 / 2 for c in (1.0, -1.0)]))
-    assert (round(np.mean(regret), 3), round(np.mean(excess), 3)) == (-0.219, 0.031)
+    assert (round(np.mean(regret), 3), round(np.mean(excess), 3)) == (-0.278, 0.056)
 
 
 def test_D28_the_propositions_charge_the_gradient_not_the_quantizer():
@@ -220,19 +237,25 @@ def test_D28_the_propositions_charge_the_gradient_not_the_quantizer():
 
 
 def test_D29_theorem_4_4_needs_a_large_delta():
-    """q = 1, 1, 1, 1, -100, eta = 1, delta = 1e-9, x* = 0: the sum of q_t x_t is 195.9, the corrected bound 100.0. With delta = 100 it holds."""
+    """q = 1, 1, 1, 1, -100, eta = 1, delta = 1e-9, x* = 0: the sum of q_t x_t is 195.9, the printed bound 111.8. With delta = 100 it holds."""
     q = np.array([1.0, 1, 1, 1, -100])
+    data = np.append(np.ones(100), -100.0)
+    assert set(q) <= set(data) and data.mean() == 0  # exact gradients of sampled losses; x* = 0 minimises their mean
+    G = theory.gradient_bound(q[:, None], printed=True)[-1]
     for delta, holds in ((1e-9, False), (100.0, True)):
         H = theory.scales(q[:, None], delta)[:, 0]
         x = np.concatenate([[0.0], -np.cumsum(q)[:-1] / H[1:-1]])
-        regret, bound = float(q @ x), 5 * theory.rda_regret(5, theory.path_length(q[:, None])[-1], [0.0], delta, 1.0)
+        regret, bound = float(q @ x), 5 * theory.theorem_4_4(5, 1, G, [0.0], delta, 1.0, printed=True)
         assert (regret <= bound) == holds
         if not holds:
-            assert (round(regret, 1), round(bound, 1)) == (195.9, 100.0)
+            assert (round(regret, 1), round(bound, 1)) == (195.9, 111.8)
 
 
 def test_D30_theorem_4_4_needs_x_1_to_be_0():
-    """f = x**2 / 2 from x_1 = 10, one step: the regret at x_1 is 50, the bound 10 at eta = 1; and (17) forgets x_1 after that step."""
-    bound = theory.rda_regret(1, theory.path_length([[10.0]])[-1], [0.0], 10.0, 1.0)
-    assert 10.0**2 / 2 == 50.0 > bound == 10.0
+    """f = x**2 / 2 from x_1 = 10, one step: the regret at x_1 is 50, the printed bound 5 at eta = 1; and (17) forgets x_1 after that step."""
+    delta = 10.0
+    G = theory.gradient_bound([[10.0]], printed=True)[-1]  # the exact gradient at x_1
+    assert G <= delta  # the hypothesis of Lemma 4.2 holds, so only the start is at fault
+    bound = theory.theorem_4_4(1, 1, G, [0.0], delta, 1.0, printed=True)
+    assert 10.0**2 / 2 == 50.0 > bound == 5.0
     assert theory.conjugate_gradient([-10.0], 1, 0.0, [20.0], 1.0).tolist() == [-0.5]

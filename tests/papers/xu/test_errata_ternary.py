@@ -14,6 +14,7 @@ def test_D21_zero_has_to_be_among_the_thresholds():
         v = np.array(v)
         errors = [(v**2).sum() - _gain(v, threshold) for threshold in np.unique(v)]
         assert min(errors) == pytest.approx(printed)
+        assert (v**2).sum() - _gain(v, v.min() / 2) == pytest.approx(least)  # (24) requires a positive threshold
         assert (v**2).sum() - _gain(v, 0.0) == pytest.approx(least) == pytest.approx(xu.threshold_error(v))
 
 
