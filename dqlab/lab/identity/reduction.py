@@ -12,7 +12,7 @@ import sys
 import types
 import weakref
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 import numpy as np
 
@@ -51,7 +51,7 @@ def reduce_object(value: object) -> Parts | Name:
     if isinstance(value, np.ndarray):
         return _reduce_array(value)
     if is_instance(value, "torch", "Tensor"):
-        return _reduce_tensor(value)  # type: ignore[arg-type]
+        return _reduce_tensor(cast("torch.Tensor", value))
     if is_instance(value, "torch.nn", "Module") and hasattr(value, "parametrizations"):  # which refuses pickling
         return (vars(value),)
     if is_instance(value, "tqdm", "tqdm"):
