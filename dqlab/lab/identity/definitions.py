@@ -116,6 +116,15 @@ def unwrap_method(member: object) -> list[object]:
     return [member]
 
 
+def is_compiled(value: object) -> bool:
+    """Whether it is a function under ``dq.jit`` or ``numba.njit``."""
+    if not str(type(value).__module__).startswith("numba."):
+        return False
+    from numba.extending import is_jitted
+
+    return bool(is_jitted(value))
+
+
 def refresh_compiled(*values: object) -> None:
     """Bring the kernels that these values lead to up to date with their source, so that its digest describes them."""
     if "numba" in sys.modules:  # without it nothing is compiled, and it takes a second to load

@@ -16,15 +16,23 @@ from ..._provenance import bytecode
 from ..._provenance.ast_summary import digest_of
 from ..fingerprint import is_verb
 from . import omissions
-from .definitions import Read, list_data_names, list_members, list_reads, read_closure, refresh_compiled, unwrap_method
+from .definitions import (
+    Read,
+    is_compiled,
+    list_data_names,
+    list_members,
+    list_reads,
+    read_closure,
+    refresh_compiled,
+    unwrap_method,
+)
 from .names import Name, find_home, find_name, is_library, is_user_module
-from .reduction import is_generator, is_instance, read_attributes, reduce_object
+from .reduction import is_generator, read_attributes, reduce_object
 from .roots import Roots
 
 if TYPE_CHECKING:
-    from numba.core.dispatcher import Dispatcher
-
     from ..._jit._generic import Verb
+    from ..._jit.edits.dispatchers import Dispatcher
 
 _ATOMS = (type(None), bool, int, float, complex, str, bytes)
 _IMMUTABLE = (tuple, frozenset, np.generic, np.dtype, types.MethodType)  # sharing one is the same as copying it
@@ -127,8 +135,8 @@ class Walker:
         elif is_verb(value):
             verb = cast("Verb", value)
             self.add((verb._stub, tuple(verb._kernels.items())))
-        elif is_instance(value, "numba.core.dispatcher", "Dispatcher"):
-            self._add_compiled(cast("Dispatcher", value))
+        elif is_compiled(value):
+            self._add_compiled(value)
         elif isinstance(value, (property, staticmethod, classmethod, functools.cached_property)):
             self.add((type(value), unwrap_method(value)))
         else:
