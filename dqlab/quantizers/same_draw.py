@@ -15,6 +15,7 @@ import numpy as np
 
 from .. import _checks
 from .._jit._generic import given_name
+from .._jit.edits.check import call_checked
 
 ADVICE = {
     "rng": "pass rng=, one generator for all calls, such as dqlab.stream(0, 'encoder')",
@@ -41,7 +42,9 @@ def warn_of_same_draw(quantizer: Any, rng: Any, shared: Any, encode: Callable[[A
 
     ``encode(rng, shared)`` gives the codes of the vector at hand; it shows whether the randomness matters.
     """
-    caller = sys._getframe(4)  # above this: verbs._check_draw, the generic function, Verb.__call__
+    # Above this: verbs._check_draw, the generic function, for a user's class the check for edits, and Verb.__call__.
+    is_checked = sys._getframe(3).f_code is call_checked.__code__
+    caller = sys._getframe(5 if is_checked else 4)
     if caller.f_code.co_filename.startswith(_checks.HERE):
         return
     site = caller.f_code, caller.f_lasti, type(quantizer)

@@ -122,7 +122,7 @@ def is_compiled(value: object) -> bool:
         return False
     from numba.extending import is_jitted
 
-    return bool(is_jitted(value))
+    return callable(value) and is_jitted(value)
 
 
 def refresh_compiled(*values: object) -> None:
