@@ -35,7 +35,7 @@ $(LAB):   WITHIN := $(BOOK) $(GRADE)
 $(TEST):  WITHIN := $(BOOK) $(GRADE) $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help book freeze test-quick test test-platform test-library test-tools test-site test-course test-essential test-all durations check coverage types contracts bounds kernels lint free-port serve site pdf zip dist lab bench assignments grade leaderboard public-copy clean
+.PHONY: help book freeze test-quick test test-platform test-library test-tools test-site test-course test-essential test-all durations check coverage types contracts bounds kernels lint free-port serve site pdf zip dist lab papers bench assignments grade leaderboard public-copy clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
@@ -173,6 +173,9 @@ lab: $(LAB) ## open your own copies of the chapters and assignments, in notebook
 	@$(BIN)/python book/workspace.py
 	@$(BIN)/dqlab install-kernels || true
 	@$(BIN)/jupyter lab notebooks $(if $(filter 0,$(AHEAD)),,--ServerApp.jpserver_extensions=dqlab._book.ahead=True)
+
+papers: $(BOOK) ## repeat the papers' experiments at full size, which takes hours, into _build/papers (ONLY=lin-3: one figure; JOBS=2; STORE=1: for the book)
+	@$(BIN)/python -m dqlab.experiments.papers $(ONLY) $(if $(JOBS),--jobs $(JOBS)) $(if $(filter 1,$(STORE)),--store)
 
 # The scripts in benchmarks/micro run as modules.
 benches = $(wildcard benchmarks/bench_$(1).py benchmarks/micro/bench_$(1).py)

@@ -14,7 +14,7 @@ class DataUnavailable(OSError):
 class File(NamedTuple):
     """A file of a data set: its name, its checksum, and its address (None if it cannot be downloaded in this form).
 
-    `beside` lists files that must lie in the same folder; they have no `read`.
+    `beside` lists files that must lie in the same folder; they have no `read`. An excerpt has only some of the rows.
     """
 
     name: str
@@ -22,6 +22,7 @@ class File(NamedTuple):
     url: str | None
     read: Callable | None = None  # path, *paths of the files beside -> (X, y)
     beside: tuple = ()
+    is_excerpt: bool = False
 
 
 def folders():
@@ -40,11 +41,11 @@ def cache():
 
 
 def find(entry):
-    """The first file of the entry that lies in a folder, with those beside it, as (file, path), or None."""
-    for folder in folders():
-        for file in entry.files:
-            if all((folder / part.name).is_file() for part in (file, *file.beside)):
-                return file, folder / file.name
+    """The first file of the entry that lies in a folder, with those beside it, as (file, path), or None. Excerpts come last."""
+    places = [(file, folder) for folder in folders() for file in entry.files]
+    for file, folder in sorted(places, key=lambda place: place[0].is_excerpt):
+        if all((folder / part.name).is_file() for part in (file, *file.beside)):
+            return file, folder / file.name
     return None
 
 

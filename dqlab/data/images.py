@@ -91,11 +91,13 @@ def idx(images, labels):
         return X, np.frombuffer(stream.read(), np.uint8, offset=8).astype(np.int64)
 
 
-def cifar_npz(path):
+def cifar_npz(path, shuffle=True):
     """Airplanes -1 and automobiles +1, of the arrays x_train and y_train."""
     with np.load(path) as arrays:
         X, y = arrays["x_train"], arrays["y_train"]
-    return shuffled(X.reshape(y.size, -1), np.where(y == 1, 1, -1), "cifar10")
+    X = X.reshape(y.size, -1)
+    y = np.where(y == 1, 1, -1)
+    return shuffled(X, y, "cifar10") if shuffle else (X, y)
 
 
 def cifar_archive(path, classes=(0, 1)):

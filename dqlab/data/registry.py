@@ -268,6 +268,13 @@ def _two_classes():
             "sha256:ba2fcd7b920b46d67e9d12f865f28725287afcd804b621ed86f70690f7f3242d",
             None,
             images.cifar_npz,
+            is_excerpt=True,
+        ),
+        File(
+            "cifar10_airplane_automobile_10000.npz",
+            "sha256:a2ea9814fea45d3d7e45251068e0f695c262b271e37fa7caf9f0801af63ddf22",
+            None,
+            functools.partial(images.cifar_npz, shuffle=False),  # it has the archive's order
         ),
         File(
             "cifar-10-python.tar.gz",

@@ -3,6 +3,7 @@
 import difflib
 from typing import Any, NamedTuple
 
+from .. import _checks
 from . import files, registry
 
 
@@ -69,6 +70,30 @@ def _read(name, entry):
     file, path = files.find(entry) or files.download(name, entry.files[-1])
     files.verify(path, file)
     return file.read(path, *(path.with_name(part.name) for part in file.beside))
+
+
+def fetch_whole(name: str) -> None:
+    """Make sure that `load` finds all rows of a data set: download it if it is missing, or only an excerpt is here."""
+    entry = _entry(name)
+    if entry.embedded:
+        return
+    file, path = files.find(entry) or files.download(name, entry.files[-1])
+    if file.is_excerpt:
+        file, path = files.download(f"{path} has only a part of {name}. The whole set", entry.files[-1])
+    files.verify(path, file)
+
+
+def warn_of_few_rows(found: Dataset, needed: int) -> None:
+    """Warn if an experiment needs more rows than a file has. Embedded sets are known to be small stand-ins."""
+    entry = _entry(found.name)
+    rows = found.X.shape[0]
+    if rows >= needed or entry.embedded:
+        return
+    message = f"data: this experiment needs {needed:,} rows of {found.name}, and runs on the {rows:,} that are here"
+    file, path = files.find(entry)
+    if file.is_excerpt:
+        message += f". {path} is an excerpt; put {entry.files[-1].url} beside it"
+    _checks.warn(message)
 
 
 def names():

@@ -31,6 +31,7 @@ from .neural.convolutional import ConvNet
 from .neural.modules import from_module
 from .neural.on_jax import JaxConvNet, JaxPerceptron
 from .neural.perceptron import Perceptron
+from .neural.sigmoid_outputs import SigmoidPerceptron
 from .neural.softmax import softmax_regression
 from .nonconvex_logistic import NonconvexLogistic
 from .oracles import AbsoluteRegression
@@ -63,6 +64,7 @@ __all__ = [
     "Penalty",
     "Perceptron",
     "RareOracle",
+    "SigmoidPerceptron",
     "SparseLeastSquares",
     "batch_size",
     "bernoulli_oracle",

@@ -7,8 +7,9 @@ import numpy as np
 
 from ... import _checks, data
 from ...clock import Deadline, DigitLink, FixedBatch, PeerLink, UniformSpeeds
+from ...data.sets import warn_of_few_rows
 from ...networks import erdos_renyi, laplacian_weights, paper_kappa
-from ...problems import Perceptron
+from ...problems import Perceptron, SigmoidPerceptron
 from ...quantizers import nbits
 
 NODES = 50
@@ -18,6 +19,7 @@ SPEEDS = UniformSpeeds(10, 90)  # gradients per second
 FULL = 3.0  # seconds of an exchange of exact models, T_c
 ASYNCHRONOUS_BATCH = 30
 BOUND = 8.0  # of the grid; that of the authors' code has no bound
+LOSSES = {"softmax": Perceptron, "sigmoid": SigmoidPerceptron}
 
 
 class Protocol(NamedTuple):
@@ -127,7 +129,7 @@ def paper_data(panel):
     return protocol.paper if os.path.isfile(data.names().loc[protocol.paper, "where"]) else protocol.embedded
 
 
-def perceptron(protocol, name, nodes=NODES, samples=200):
+def perceptron(protocol, name, nodes=NODES, samples=200, loss="softmax"):
     """The problem of a protocol: grey images in storage order, as many per node as there are, at most `samples`.
 
     Parameters
@@ -137,6 +139,9 @@ def perceptron(protocol, name, nodes=NODES, samples=200):
     name : str
         Of a set of images, see ``dqlab.data.names``.
     nodes, samples : int
+        A file with too few images gives a warning.
+    loss : {"softmax", "sigmoid"}
+        The cross entropy of a softmax, or the authors' loss: the sum of the binary cross entropies of sigmoid outputs.
 
     Returns
     -------
@@ -152,7 +157,8 @@ def perceptron(protocol, name, nodes=NODES, samples=200):
     found = data.load(name)
     X = data.grey(found.X) if found.X.shape[1] == 3072 else found.X
     rows = min(len(X) // nodes, _checks.integer(samples, "samples", 1)) * nodes
-    return Perceptron.from_data(
+    warn_of_few_rows(found, nodes * samples)
+    return LOSSES[_checks.choice(loss, "loss", tuple(LOSSES))].from_data(
         X[:rows], found.y[:rows], nodes, protocol.hidden,
         outputs=protocol.outputs, decay=protocol.decay, decay_by_batch=True,
     )  # fmt: skip

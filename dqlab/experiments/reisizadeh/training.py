@@ -10,6 +10,7 @@ from ... import _checks
 from ...algorithms import async_dsgd, dsgd, nonconvex_schedule, q_dsgd, quantimed_dsgd
 from ...clock import DigitLink
 from ...lab import sweep
+from ...problems import value
 from ...quantizers import DecimalGrid
 from .protocol import (
     ASYNCHRONOUS_BATCH,
@@ -40,6 +41,8 @@ def figure5(
     methods=METHODS,
     deadline=None,
     batch=None,
+    loss="softmax",
+    decay="batch",
     engine="numba",
     store=None,
     backend=None,
@@ -67,8 +70,13 @@ def figure5(
         Of "QuanTimed-DSGD", "Q-DSGD", "DSGD" and "asynchronous DSGD".
     deadline, batch : float and int, optional
         T_d and b, if not the protocol's.
+    loss : {"softmax", "sigmoid"}
+        The cross entropy of a softmax, or the authors' loss: the sum of the binary cross entropies of sigmoid outputs.
+    decay : {"batch", "equal"}
+        Only "one hidden layer" has weight decay. The authors' code divides it by the size of each batch, so that the methods
+        minimise different functions. "equal" gives all the decay of the fixed batch. The recorded loss is the same function.
     engine : {"numba", "jax"}
-        What computes the gradients: our own kernels, or JAX (an optional extra).
+        What computes the gradients: our own kernels, or JAX (an optional extra, for the softmax only).
     seed, store, backend, jobs, progress
         See :func:`dqlab.lab.sweep`.
 
@@ -98,9 +106,10 @@ def figure5(
     if scale > 1:
         raise ValueError(f"scale: expected a number in (0, 1], got {scale:g}")
     methods = [_checks.choice(method, "methods", METHODS) for method in methods]
+    _checks.choice(decay, "decay", ("batch", "equal"))
     changes = {"deadline": deadline, "batch": batch}
     protocol = protocol._replace(**{name: value for name, value in changes.items() if value is not None})
-    problem = perceptron(protocol, data or protocol.embedded, nodes=max(10, round(NODES * scale)))
+    problem = perceptron(protocol, data or protocol.embedded, nodes=max(10, round(NODES * scale)), loss=loss)
     if _checks.choice(engine, "engine", ("numba", "jax")) == "jax":
         problem = problem.on_jax()
     longest = max(HORIZONS[1], HORIZONS[-1] * scale)
@@ -108,23 +117,35 @@ def figure5(
     horizons = [T for T in HORIZONS[::-1] if T <= longest]  # the longest first, for even load
     each = {"DSGD": [steps], "asynchronous DSGD": [0]}
     cells = [{"method": method, "horizon": T} for method in methods for T in each.get(method, horizons)]
-    trial = functools.partial(_trial, problem=problem, protocol=protocol, steps=steps)
+    trial = functools.partial(_trial, problem=problem, protocol=protocol, steps=steps, decay=decay)
     return sweep(trial, cells, trials, seed, store, backend, jobs, progress)
 
 
-def _trial(stream, method, horizon, problem, protocol, steps):
+def _trial(stream, method, horizon, problem, protocol, steps, decay="batch"):
+    if decay == "batch" or method in BASELINES:
+        return _rows(*_train(stream, method, horizon, problem, protocol, steps))
+    trained = problem._replace(decay=problem.decay * problem.labels.size / protocol.batch, decay_by_batch=False)
+    run, talk = _train(stream, method, horizon, trained, protocol, steps, models=True)
+    # The run's own loss includes the larger decay, and could not be compared with the others'.
+    losses = [float(value(problem, models.mean(axis=0))) for models in run.models]
+    return [row | {"loss": loss} for row, loss in zip(_rows(run, talk), losses, strict=True)]
+
+
+def _train(stream, method, horizon, problem, protocol, steps, **options):
+    """One run, and the seconds of an exchange in both accountings."""
     mixing = random_network(stream("graph"), problem.nodes)
     common = {
         "x0": problem.start(stream("start"), protocol.ranges),
         "seed": int(stream("run").integers(1 << 62)),
         "speeds": SPEEDS,
+        **options,
     }
     if method == "DSGD":
         work = protocol.fixed_work
         run = dsgd(problem, mixing, steps=steps, work=work, stepsize=protocol.stepsize, record=_even(steps), **common)
-        return _rows(run, talking(None, problem.dim))
+        return run, talking(None, problem.dim)
     if method == "asynchronous DSGD":
-        return _rows(_asynchronous(problem, mixing, protocol, steps, common), {"digits": 0.0, "bits": 0.0})
+        return _asynchronous(problem, mixing, protocol, steps, common), {"digits": 0.0, "bits": 0.0}
     timed = method == "QuanTimed-DSGD"
     a, e = nonconvex_schedule(horizon, protocol.a, protocol.e_quantimed if timed else protocol.e_fixed)
     algorithm, work = (quantimed_dsgd, protocol.quantimed_work) if timed else (q_dsgd, protocol.fixed_work)
@@ -132,7 +153,7 @@ def _trial(stream, method, horizon, problem, protocol, steps):
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", "epsilon: .* is above 1")  # as in the authors' runs at T = 100
         run = algorithm(problem, mixing, grid, steps=horizon, work=work, stepsize=a, epsilon=e, record=1, **common)
-    return _rows(run, talking(grid, problem.dim))
+    return run, talking(grid, problem.dim)
 
 
 def _asynchronous(problem, mixing, protocol, steps, common):

@@ -8,7 +8,7 @@ from ... import _checks
 from ...lab import sweep
 from ...problems import sample_gradient
 from ...quantizers import optimal_threshold
-from .images import IMAGES, image_split, run_network
+from .images import IMAGES, image_split, load_images, run_network, split_images  # noqa: F401  (released path)
 from .protocol import TABLE2
 
 LAYERS = ("first convolution", "first full layer")
@@ -142,13 +142,13 @@ def gradient_histograms(
     row = IMAGES[_checks.choice(data, "data", tuple(IMAGES))].row
     iterations = [_checks.integer(t, "iterations", 0) for t in iterations]
     settings = TABLE2[row] if settings is None else settings
-    trial = functools.partial(_trial, data=data, rows=rows, method=method, settings=settings)
+    trial = functools.partial(_trial, data=load_images(data, rows), rows=rows, method=method, settings=settings)
     return sweep(trial, {"iteration": iterations}, trials, seed, store, backend, jobs, progress)
 
 
 def _trial(stream, iteration, data, rows, method, settings):
     chosen = settings["cmd"]
-    problem = image_split(data, stream("split"), chosen.workers, rows).problem
+    problem = split_images(data, stream("split"), chosen.workers, rows).problem
     x = start = problem.start(stream("start"))
     if iteration > 0:
         seed = int(stream("run").integers(1 << 62))

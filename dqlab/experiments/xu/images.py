@@ -6,11 +6,15 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from ... import _checks, data
+from ...data.sets import warn_of_few_rows
 from ...lab import sweep
 from ...problems import ConvNet
-from .protocol import DELTA, METHODS, READINGS, SEEDS, TABLE2, run_method, steps_for
+from .protocol import DELTA, EARLY_STEP, METHODS, READINGS, SEEDS, TABLE2, run_method, steps_for
 from .text_data import HELD_OUT
 from .text_tables import measures
+
+CIFAR_PAIR = 10_000  # training images in two classes
+TOLERANCES = ("1e-4", "1e-3")  # for a weight that is nearly zero
 
 
 class ImageSet(NamedTuple):
@@ -91,14 +95,30 @@ def image_split(name, rng, workers, rows=None):
     >>> images.problem.samples, images.X.shape
     (40, (20, 3072))
     """
+    return split_images(load_images(name, rows), rng, workers, rows)
+
+
+def load_images(name: str, rows: int | None) -> tuple[data.Dataset, data.Dataset | None]:
+    """A data set and its test set. Loaded before a sweep, they become part of a store's keys, and reach every worker."""
     chosen = IMAGES[_checks.choice(name, "name", tuple(IMAGES))]
-    loaded, rng = data.load(name), _checks.generator(rng, "rng")
+    loaded = data.load(name)
+    if name == "cifar10_pair":
+        warn_of_few_rows(loaded, CIFAR_PAIR if rows is None else _checks.integer(rows, "rows", 1))
+    return loaded, data.load(chosen.test) if chosen.test else None
+
+
+def split_images(
+    images: tuple[data.Dataset, data.Dataset | None], rng: np.random.Generator, workers: int, rows: int | None
+) -> ImageSplit:
+    """`image_split` of what `load_images` returned."""
+    loaded, held_out = images
+    chosen = IMAGES[loaded.name]
+    rng = _checks.generator(rng, "rng")
     order = rng.permutation(len(loaded.y))[: chosen.rows if rows is None else _checks.integer(rows, "rows", 1)]
     if order.size < 2 * _checks.integer(workers, "workers", 1):
         raise ValueError(f"rows: expected at least {2 * workers}, two a worker, got {order.size}")
     network = getattr(ConvNet, chosen.network)
-    if chosen.test:
-        held_out = data.load(chosen.test)
+    if held_out is not None:
         return ImageSplit(network(loaded.X[order], loaded.y[order], workers), held_out.X, held_out.y)
     out, train = np.split(order, [max(1, round(HELD_OUT * order.size))])
     outputs = np.unique(loaded.y).size
@@ -195,7 +215,8 @@ def image_table3(
     Returns
     -------
     dqlab.lab.Sweep
-        The columns of ``table3``.
+        The columns of ``table3``; ``below 1e-4`` and ``below 1e-3``, the percentages of weights of at most that magnitude; and
+        ``early nonzeros``, the number of nonzero weights after two steps, by which a long run can be checked quickly.
 
     Raises
     ------
@@ -213,7 +234,7 @@ def image_table3(
     methods = [_checks.choice(method, "methods", tuple(METHODS)) for method in methods]
     trial = functools.partial(
         _trial,
-        data=data,
+        data=load_images(data, rows),
         scale=_checks.positive(scale, "scale"),
         settings=TABLE2[row] if settings is None else settings,
         rows=rows,
@@ -229,8 +250,13 @@ def image_table3(
 
 def _trial(stream, method, data, scale, settings, rows, **choices):
     chosen = settings[METHODS[method].family]
-    images = image_split(data, stream("split"), chosen.workers, rows)
+    images = split_images(data, stream("split"), chosen.workers, rows)
     steps = steps_for(scale, images.problem, chosen.batch)
     seed, start = int(stream("run").integers(1 << 62)), images.problem.start(stream("start"))
     run = run_network(method, images.problem, settings, seed, start=start, steps=steps, record=[steps], **choices)
-    return measures(run, images.accuracy(run.final), images.problem, steps)
+    row = measures(run, images.accuracy(run.final), images.problem, steps)
+    magnitudes = np.abs(run.final[images.problem.penalised])
+    for tolerance in TOLERANCES:
+        row[f"below {tolerance}"] = 100 * float(np.mean(magnitudes <= float(tolerance)))
+    row["early nonzeros"] = int(run.nonzeros[min(EARLY_STEP, steps)])
+    return row

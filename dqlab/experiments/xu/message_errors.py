@@ -9,10 +9,11 @@ from typing import Any
 import numpy as np
 
 from ... import _checks
+from ...data import Dataset
 from ...lab import Sweep, sweep
 from ...problems import sample_gradient
 from ...quantizers import quantize
-from .images import IMAGES, image_split, run_network
+from .images import IMAGES, image_split, load_images, run_network, split_images  # noqa: F401  (released path)
 from .protocol import METHODS, TABLE2, quantizer_of, steps_for
 
 QUANTIZED = tuple(name for name, method in METHODS.items() if method.double)
@@ -57,14 +58,16 @@ def message_errors(
     for name in methods:
         if METHODS[_checks.choice(name, "methods", tuple(METHODS))].quantizer is None:
             raise ValueError(f"methods: expected methods with a quantizer, got {name!r}")
-    trial = functools.partial(_trial, data=data, scale=_checks.positive(scale, "scale"), rows=rows)
+    trial = functools.partial(_trial, data=load_images(data, rows), scale=_checks.positive(scale, "scale"), rows=rows)
     return sweep(trial, {"method": list(methods)}, trials, seed, **how)
 
 
-def _trial(stream: Any, method: str, data: str, scale: float, rows: int | None) -> dict[str, float]:
-    settings = TABLE2[IMAGES[data].row]
+def _trial(
+    stream: Any, method: str, data: tuple[Dataset, Dataset | None], scale: float, rows: int | None
+) -> dict[str, float]:
+    settings = TABLE2[IMAGES[data[0].name].row]
     chosen, kind = settings[METHODS[method].family], METHODS[method].quantizer
-    images = image_split(data, stream("split"), chosen.workers, rows)
+    images = split_images(data, stream("split"), chosen.workers, rows)
     problem, steps = images.problem, steps_for(scale, images.problem, chosen.batch)
     start, key = problem.start(stream("start")), int(stream("run").integers(1 << 62))
     x = run_network(method, problem, settings, key, start=start, steps=steps, record=[steps]).final

@@ -8,6 +8,7 @@ import numpy as np
 
 from ... import _checks, algorithms
 from ...lab import Sweep, sweep
+from .protocol import EARLY_STEP
 
 METHODS = ("prox_gd", "cmd_adagrad", "rda_adagrad")
 
@@ -70,7 +71,8 @@ def sparsity_paths(
     -------
     dqlab.lab.Sweep
         One row per lambda (``penalty``), eta (``stepsize``) and trial: ``accuracy``; ``sparsity``, the share of exact zeros; ``nonzeros``, the
-        number of coordinates that are not 0; ``loss``, ``objective``; ``bits``, of all messages up and down.
+        number of coordinates that are not 0; ``loss``, ``objective``; ``bits``, of all messages up and down; ``early nonzeros``,
+        see ``image_table3``.
 
     Raises
     ------
@@ -148,4 +150,5 @@ def _trial(stream, penalty, stepsize, problem, run, steps, batch, accuracy, opti
         "loss": float(last.loss[-1]),
         "objective": float(last.objective[-1]),
         "bits": int(last.bits[-1]),
+        "early nonzeros": int(last.nonzeros[min(EARLY_STEP, steps)]),
     }

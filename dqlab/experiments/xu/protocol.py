@@ -10,6 +10,7 @@ SEEDS = 5
 DELTA = 1e-3  # of H_t = delta + c_t; the paper does not give it
 READINGS = ("printed", "whole run")
 EPOCHS = 10  # passes over the data at scale 1; the paper does not say how many
+EARLY_STEP = 2  # later steps amplify the differences in rounding between processors
 
 
 class Counts(NamedTuple):
