@@ -73,14 +73,16 @@ def back_through(layer, image, weights, delta, of_weights):
     pixels, count, some = left(layer) ** 2, image.shape[0], together(layer)
     patches = np.empty((min(some, count) * pixels, weights.shape[0]), image.dtype)
     products, of_image, part = delta.reshape(-1, layer[UNITS]), np.zeros_like(image), np.empty_like(weights)
-    of_weights[:] = 0
     for first in range(0, count, some):
         last = min(first + some, count)
         rows = (last - first) * pixels
         move_patches(image[first:last], layer[KERNEL], patches, False)
         here = products[first * pixels : last * pixels]
-        np.dot(patches[:rows].T, here, part)
-        of_weights += part
+        if first == 0:
+            np.dot(patches[:rows].T, here, of_weights)
+        else:
+            np.dot(patches[:rows].T, here, part)
+            of_weights += part
         np.dot(here, weights.T, patches[:rows])
         move_patches(of_image[first:last], layer[KERNEL], patches, True)
     return of_image

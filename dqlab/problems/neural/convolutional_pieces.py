@@ -49,18 +49,22 @@ def move_patches(image, kernel, patches, back):
     Or, with `back`, its transpose: every entry of a patch is added to the pixel that it was taken from.
     """
     count, height, width, channels = image.shape
-    lines, run, r = image.reshape(count, height, width * channels), kernel * channels, 0
+    pixels = image.reshape(-1)
+    entries = patches.reshape(-1)
+    # A run has as few as five entries. Unsigned offsets avoid a slice per run, and numba's test for negative indices.
+    run = np.uint64(kernel * channels)
+    entry = np.uint64(0)
     for s in range(count):
         for i in range(height - kernel + 1):
-            for first in range(0, (width - kernel + 1) * channels, channels):
+            for j in range(width - kernel + 1):
                 for k in range(kernel):
-                    pixels, entries = lines[s, i + k, first : first + run], patches[r, k * run : (k + 1) * run]
+                    pixel = np.uint64(((s * height + i + k) * width + j) * channels)
                     for e in range(run):
                         if back:
-                            pixels[e] += entries[e]
+                            pixels[pixel + e] += entries[entry + e]
                         else:
-                            entries[e] = pixels[e]
-                r += 1
+                            entries[entry + e] = pixels[pixel + e]
+                    entry += run
 
 
 @jit
