@@ -51,9 +51,15 @@ class CoordinateRanges(NamedTuple):
         ranges = self.path[t] + self.ratios[t] * state[-1]
         self.largest[t] = ranges.max()
         after = step(self.inner, problem, t, state[:-1], ScaledWire(wire, ranges))
-        for position in range(t * self.sent, (t + 1) * self.sent):
-            ranges[position % ranges.size] /= self.levels
+        _shrink_sent_ranges(ranges, t, self.sent, self.levels)
         return after + (ranges,)
+
+
+@jit(forceinline=True)
+def _shrink_sent_ranges(ranges: np.ndarray, t: int, sent: int, levels: int) -> None:
+    """Divide the ranges of the coordinates sent in step t by `levels`; compiled even if the problem is plain Python."""
+    for position in range(t * sent, (t + 1) * sent):
+        ranges[position % ranges.size] /= levels
 
 
 def needs_coordinate_ranges(quantizer: Any) -> bool:

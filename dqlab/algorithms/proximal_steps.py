@@ -1,6 +1,7 @@
 """The steps (16) and (17) of Xu et al., coordinate by coordinate, and what the indicator (11) expects of them.
 
-Every step is a soft threshold.
+Every step is a soft threshold. The loops are in `jit` functions, which stay compiled when the problem is plain Python;
+the registered kernels that call them are then interpreted.
 """
 
 from typing import NamedTuple
@@ -62,6 +63,11 @@ def shrink(v, tau):
 
 
 @move.register(Mirror)
+def _move_mirror(update: Mirror, t: int, state: tuple, q: np.ndarray) -> None:
+    mirror_step(update, t, state, q)
+
+
+@jit(forceinline=True)
 def mirror_step(update, t, state, q):
     """c_t, H_t = delta + c_t, equation (13), and x_{t+1}, equation (16)."""
     x, c2 = state
@@ -77,6 +83,11 @@ def mirror_step(update, t, state, q):
 
 
 @move.register(Dual)
+def _move_dual(update: Dual, t: int, state: tuple, q: np.ndarray) -> None:
+    dual_step(update, t, state, q)
+
+
+@jit(forceinline=True)
 def dual_step(update, t, state, q):
     """c_t, H_t, the sum z of q_1, ..., q_t, and x_{t+1}, equation (17), around a centre."""
     x, z, c2 = state[:3]
@@ -97,6 +108,13 @@ def select(update, t, m, state, g, u, selected):
 
 
 @select.register(Mirror)
+def _select_mirror(
+    update: Mirror, t: int, m: int, state: tuple, g: np.ndarray, u: np.ndarray, selected: np.ndarray
+) -> None:
+    select_mirror(update, t, m, state, g, u, selected)
+
+
+@jit(forceinline=True)
 def select_mirror(update, t, m, state, g, u, selected):
     """Where x_t = 0, the worker's own step by (16) moves away from 0 if |f'| > lambda, whatever H is."""
     x = state[0]
@@ -106,6 +124,13 @@ def select_mirror(update, t, m, state, g, u, selected):
 
 
 @select.register(Dual)
+def _select_dual(
+    update: Dual, t: int, m: int, state: tuple, g: np.ndarray, u: np.ndarray, selected: np.ndarray
+) -> None:
+    select_dual(update, t, m, state, g, u, selected)
+
+
+@jit(forceinline=True)
 def select_dual(update, t, m, state, g, u, selected):
     """The gradient is added to the shared history q_1, ..., q_{t-1}, as in Algorithm 1, or to the worker's own, as in Section 3.2."""
     x, z, c2, own_z, own_c2 = state

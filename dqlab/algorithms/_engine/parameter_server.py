@@ -100,8 +100,7 @@ def serve(wire, t):
 def _serve(wire, t):
     server = wire.server
     syn, workers = server.syn, server.entries.shape[1] - 1
-    for i in range(syn.size):
-        syn[i] /= workers
+    _divide(syn, workers)
     if server.history.size > 0:
         copy_to(syn, server.history[t, workers])
     if server.owed.size > 0:
@@ -110,6 +109,13 @@ def _serve(wire, t):
     server.active[t] = add_to_sent(server.union, server.ever)
     if server.history.size > 0:
         copy_to(server.q, server.history[t, workers + 1])
+
+
+@jit(forceinline=True)
+def _divide(total: np.ndarray, count: int) -> None:
+    """``total /= count``, as a loop that stays compiled when the problem is plain Python."""
+    for i in range(total.size):
+        total[i] /= count
 
 
 @jit

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import numpy as np
+from numba.extending import overload
 
 from ...._jit._generic import generic, jit
 from ...._jit.tags import read_tag
@@ -123,9 +124,25 @@ def _exchange(wire, t, X, via):
     Z = np.empty(X.shape)
     for k in range(X.shape[0]):
         z = transmit(wire, t, np.ascontiguousarray(X[k]), k, 1.0, via)
+        _store_row(Z, k, z)
+    return Z
+
+
+def _store_row(Z: np.ndarray, k: int, z: np.ndarray) -> None:
+    """NumPy in Python, where a user's decoder may return float16 or a wrong length; a loop in compiled code."""
+    Z[k] = z
+
+
+@overload(_store_row, inline="always")
+def _compile_store_row(Z, k, z):  # numba compares the signatures, annotations included
+    def store(Z, k, z):
         for i in range(z.size):
             Z[k, i] = z[i]
-    return Z
+
+    return store
+
+
+_store_row.__kwdefaults__ = {"compiled": _compile_store_row}  # puts it into the digests of cached callers
 
 
 @generic(inner=True)
