@@ -3,9 +3,11 @@
 import argparse
 import sys
 
-from .reproduction import reproduce
+from ...lab import Sweep
+from .reports import write_report
+from .reproduction import reproduce, select_figures
 from .runs import FIGURES
-from .storage import STORED, save
+from .storage import PAGE_FILES, STORED, read, save
 
 INTERRUPTED = 130  # the shell's status for Ctrl-C
 
@@ -16,17 +18,30 @@ def main() -> None:
     parser.add_argument("--out", default="_build/papers", help="the folder to write (default: %(default)s)")
     parser.add_argument("--jobs", type=int, help="the most runs at a time (default: one per core)")
     parser.add_argument("--store", action="store_true", help="also replace the results that the book shows")
+    parser.add_argument("--redraw", action="store_true", help="run nothing; draw the stored results again for the book")
     arguments = parser.parse_args()
+    changes_book = arguments.store or arguments.redraw
+    if changes_book and not PAGE_FILES.is_dir():
+        parser.error("--store and --redraw need a clone of the repository")
     try:
-        results = reproduce(arguments.only, arguments.out, jobs=arguments.jobs)
+        figures = select_figures(arguments.only)
+        results = {} if arguments.redraw else reproduce(figures, arguments.out, jobs=arguments.jobs)
     except (OSError, RuntimeError, ValueError) as error:
         sys.exit(str(error))
     except KeyboardInterrupt:
         print("\nInterrupted. The finished runs are saved, and the same command resumes.", file=sys.stderr)
         sys.exit(INTERRUPTED)
-    if arguments.store:
-        for name, result in results.items():
-            save(name, result, STORED)
+    if changes_book:
+        update_book(figures, results)
+
+
+def update_book(figures: list[str], results: dict[str, Sweep]) -> None:
+    for name, result in results.items():
+        save(name, result, STORED)
+    for figure, names in FIGURES.items():
+        shares_runs = any(name in results for name in names)
+        if figure in figures or shares_runs:
+            write_report(figure, {name: read(name) for name in names}, PAGE_FILES, for_book=True)
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ from ... import _checks
 from ...data import DataUnavailable
 from ...data.sets import fetch_whole
 from ...lab import Sweep, SweepWarning
+from .reports import write_report
 from .runs import EXPERIMENTS, FIGURES, SweepOptions
 from .storage import save
 
@@ -67,6 +68,7 @@ def reproduce(
             options = SweepOptions(store=folder / "stores" / name, backend=backend, jobs=jobs, progress=progress)
             results[name] = compute(name, options)
             save(name, results[name], folder / "results")
+        write_report(figure, results, folder)
     return results
 
 

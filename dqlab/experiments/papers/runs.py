@@ -92,11 +92,11 @@ EXPERIMENTS = {
     "lin-3-ash331": Experiment(partial(run_ash331, 3), ("ash331",), 1),
     "lin-4-gaussian": Experiment(partial(run_gaussian, 4), (), 1),
     "lin-4-ash331": Experiment(partial(run_ash331, 4), ("ash331",), 1),
-    "reisizadeh-5": Experiment(race_on_cifar, ("cifar10_pair",), 20),
+    "reisizadeh-5": Experiment(race_on_cifar, ("cifar10_pair",), 21),
     "reisizadeh-mnist": Experiment(partial(race_on_mnist, "batch", RACERS), ("mnist",), 22),
     # The equal decay is that of the fixed batch, so it changes only the method with a deadline.
     "reisizadeh-mnist-equal": Experiment(partial(race_on_mnist, "equal", RACERS[:1]), ("mnist",), 10),
-    "xu-4": Experiment(run_histograms, ("cifar10_pair",), 4),
+    "xu-4": Experiment(run_histograms, ("cifar10_pair",), 7),
     "xu-5": Experiment(run_paths, ("mnist", "mnist_test"), 60),
     "xu-table-3": Experiment(run_table, ("mnist", "mnist_test"), 180),
 }

@@ -10,6 +10,8 @@ from .._origins import record_origin
 from .runs import EXPERIMENTS
 
 STORED = Path(__file__).parent / "results"
+CLONE = Path(__file__).parents[3]
+PAGE_FILES = CLONE / "book/appendix/papers"  # stored, so that a build need not draw them
 
 
 def read(name: str, folder: str | os.PathLike[str] | None = None) -> Sweep:
@@ -52,10 +54,9 @@ def save(name: str, result: Sweep, results: Path) -> None:
 
 def find_commit() -> str | None:
     """The commit of dqlab's clone, or None for an installed package."""
-    root = Path(__file__).parents[3]
-    if not (root / ".git").exists():
+    if not (CLONE / ".git").exists():
         return None
     try:
-        return subprocess.check_output(["git", "rev-parse", "--short", "HEAD"], cwd=root, text=True).strip()
+        return subprocess.check_output(["git", "rev-parse", "--short", "HEAD"], cwd=CLONE, text=True).strip()
     except (OSError, subprocess.CalledProcessError):
         return None

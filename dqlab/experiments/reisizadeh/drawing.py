@@ -34,14 +34,14 @@ def draw_figure5(
     Without `result`, it runs the figure's three methods at a small size, which takes seconds: 10 nodes, T = 100 and 300,
     and one seed. The data are patches of two photographs from scikit-learn, a stand-in for the paper's images.
 
-    The full size has 50 nodes and T up to 1100. ``draw_figure5(full_run("left"))`` draws stored runs of that size on the
-    stand-in, and likewise for ``"right"``. The following calls compute it on the paper's kind of images, which takes
-    minutes. `dqlab.data.load` downloads the images if they are missing::
+    The full size has 50 nodes and T up to 1100. ``draw_figure5(papers.read("reisizadeh-5"))`` draws our stored runs of the
+    left panel on CIFAR-10, and ``full_run`` has both panels on the stand-in. The following calls download two classes of
+    CIFAR-10 and of ImageNet, and take up to an hour of processor time each::
 
-        draw_figure5(figure5("left", scale=1, trials=5, data="cifar10_pair"))
-        draw_figure5(figure5("right", scale=1, trials=5, data="imagenette"))
+        draw_figure5(figure5("left", scale=1, data="cifar10_pair", loss="sigmoid", store="left"))
+        draw_figure5(figure5("right", scale=1, data="imagenette", store="right"))
 
-    These are two classes of CIFAR-10 and two of ImageNet. The paper's supplement does not name its classes.
+    The paper's supplement does not name its classes.
 
     Parameters
     ----------

@@ -90,9 +90,7 @@ def draw_figure5(result: DataFrame | None = None) -> Figure:
 
     Without an argument it makes one pass over 320 digits of MNIST, which need no download, with three factors and one seed.
     These five steps show the effect of lambda on the sparsity, but are too few for that of eta on QRDA.
-    The paper has all of MNIST, which ``dqlab.data.load`` must find. It does not give the number of passes; this call makes ten::
-
-        xu.draw_figure5(xu.network_paths("mnist", scale=1))
+    ``papers.reproduce("xu-5")`` makes two passes over all of MNIST, and ``papers.read("xu-5").frame`` is our stored result.
 
     Parameters
     ----------
@@ -140,12 +138,7 @@ def draw_figure6(
     """Draw Figure 6: the time of a step, split into the message up, the message down, and computing.
 
     Without a result it makes short runs on the embedded docstrings, and times their computing on this machine.
-    The paper has four data sets. With those that ``dqlab.data.load`` finds, ten passes over each are::
-
-        xu.draw_figure6({name: xu.table3(name, scale=1) for name in ("news20", "rcv1")})
-        xu.draw_figure6({name: xu.image_table3(name, scale=1) for name in ("mnist", "cifar10_pair")})
-
-    See ``draw_table3`` for how these differ from the paper's data.
+    ``papers.read("xu-table-3")`` is our stored result on MNIST. See ``draw_table3`` for the paper's other data sets.
 
     Parameters
     ----------
@@ -205,7 +198,7 @@ def _draw_bars(axes: Axes, milliseconds: DataFrame) -> None:
     starts = milliseconds.cumsum(axis=1) - milliseconds
     for part, color in zip(milliseconds, (BLUE, RED, GREY), strict=False):
         axes.barh(positions, milliseconds[part], 0.7, left=starts[part], color=color, label=part)
-    axes.set_yticks(positions, [_shorten(method) for method in milliseconds.index])
+    axes.set_yticks(positions, [shorten(method) for method in milliseconds.index])
     axes.grid(False)
     axes.set_xlabel("ms per step")
 
@@ -214,14 +207,14 @@ def draw_table3(result: Sweep | None = None, data: str | None = None) -> DataFra
     """Lay out Table 3 for one data set: our means with their 95 % intervals, and the paper's values in brackets.
 
     Without arguments it makes one trial of two passes over the embedded docstrings, beside the paper's values for rcv1.
-    With the data sets that ``dqlab.data.load`` finds, five trials of ten passes are::
+    ``papers.read("xu-table-3")`` is our stored result on MNIST. The following calls download their data, and make five
+    trials of ten passes. The last takes hours::
 
-        xu.draw_table3(xu.table3("news20", scale=1), "news20")
-        xu.draw_table3(xu.table3("rcv1", scale=1), "rcv1")
-        xu.draw_table3(xu.image_table3("mnist", scale=1), "MNIST")
-        xu.draw_table3(xu.image_table3("cifar10_pair", scale=1), "CIFAR-10")
+        xu.draw_table3(xu.table3("news20", scale=1, store="news20"), "news20")
+        xu.draw_table3(xu.table3("rcv1", scale=1, store="rcv1"), "rcv1")
+        xu.draw_table3(xu.image_table3("cifar10_pair", scale=1, store="cifar"), "CIFAR-10")
 
-    Only "mnist" is exactly the paper's data. Our "news20" has 62,061 features in place of 1,355,191, "rcv1" is tested on a fifth
+    These are not exactly the paper's data. Our "news20" has 62,061 features in place of 1,355,191, "rcv1" is tested on a fifth
     of its training file, and "cifar10_pair" has two of the ten classes. The paper does not give the number of passes,
     and on text its penalty for dual averaging needs an interpretation: see `reading` in ``table3``.
 
@@ -255,7 +248,7 @@ def draw_table3(result: Sweep | None = None, data: str | None = None) -> DataFra
         result = _run_small_table()
     means = beside_the_paper(_check_sweep(result, "table3 or image_table3", "up"), data)
     rows = {
-        _shorten(method): (_format_percent(row, "accuracy"), _format_percent(row, "sparsity"), _format_error(row))
+        shorten(method): (_format_percent(row, "accuracy"), _format_percent(row, "sparsity"), _format_error(row))
         for method, row in means.iterrows()
     }
     return pd.DataFrame.from_dict(rows, orient="index", columns=["accuracy", "sparsity", "error"]).rename_axis("method")
@@ -297,5 +290,5 @@ def _start_figure(height: float) -> Figure:
     return Figure(figsize=(5.8, height), layout="constrained")
 
 
-def _shorten(method: str) -> str:
+def shorten(method: str) -> str:
     return method.replace(" adagrad", "").replace("32-bits", "32-bit")

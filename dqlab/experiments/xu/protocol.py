@@ -119,7 +119,7 @@ def whole_run(settings, steps):
 
     Equation (17) compares the sum of t quantized gradients with t lambda. The penalties that Table 2 gives for QRDA on text exceed the
     gradients of the logistic regression there, so that hardly a coordinate would leave 0. This reading compares the sum with lambda itself
-    at the end of a run. It gives sparse models, but not Table 3's sparsities: the share of words left differs by factors of up to six.
+    at the end of a run. It gives sparse models, but it is a guess: we lack the paper's text data to confirm it.
 
     Parameters
     ----------

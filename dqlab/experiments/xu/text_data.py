@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from ... import _checks, data
+from ...data.sets import fetch_whole
 from ...problems import DecentralisedLogistic
 
 TEXTS = {  # name for `data.load` -> its row of Table 2, and its own test set if there is one
@@ -48,6 +49,14 @@ class TextSplit(NamedTuple):
         """
         margins = self.y * (self.X @ _checks.vector(x, "x", self.X.shape[1]))
         return float(np.mean(margins > 0) + np.mean(margins == 0) / 2)
+
+
+def fetch_text(name: str) -> None:
+    """Get the files before a sweep, so that a missing one gives one error, and not one per run."""
+    _, test = TEXTS[name]
+    fetch_whole(name)
+    if test:
+        fetch_whole(test)
 
 
 def text_split(name, rng, workers, rows=None):

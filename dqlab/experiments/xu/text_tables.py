@@ -3,11 +3,10 @@
 import functools
 
 from ... import _checks
-from ...data.sets import fetch_whole
 from ...lab import sweep
 from .printed import TABLE3
 from .protocol import DELTA, METHODS, READINGS, SEEDS, TABLE2, run_method, settings_of, steps_for
-from .text_data import TEXTS, text_split
+from .text_data import TEXTS, fetch_text, text_split
 
 
 def table3(
@@ -68,9 +67,8 @@ def table3(
     >>> bool((result.frame.accuracy > 90).all()), bool(result.frame.up[0] > 10 * result.frame.up[1])
     (True, True)
     """
-    row, test = TEXTS[_checks.choice(data, "data", tuple(TEXTS))]
-    for name in filter(None, (data, test)):
-        fetch_whole(name)  # one error now, not one in every cell
+    row, _ = TEXTS[_checks.choice(data, "data", tuple(TEXTS))]
+    fetch_text(data)
     methods = [_checks.choice(method, "methods", tuple(METHODS)) for method in methods]
     trial = functools.partial(
         _trial,

@@ -9,7 +9,7 @@ from typing import Any
 from ... import _checks
 from ...lab import Sweep, sweep
 from .protocol import METHODS, Settings, run_method, settings_of, steps_for
-from .text_data import TEXTS, text_split
+from .text_data import TEXTS, fetch_text, text_split
 
 STEPSIZES = (0.1, 0.3, 1.0, 3.0, 10.0, 30.0, 100.0, 300.0)
 PENALTY = 1e-4  # lambda of the common objective; with it a minimiser of the embedded texts has a few hundred words
@@ -71,7 +71,7 @@ def tune(
     >>> xu.tuned_settings(found)["32-bits CMD adagrad"].penalty
     0.0001
     """
-    _checks.choice(data, "data", tuple(TEXTS))
+    fetch_text(_checks.choice(data, "data", tuple(TEXTS)))
     grid = {
         "method": [_checks.choice(name, "methods", tuple(METHODS)) for name in methods],
         "stepsize": [_checks.positive(value, "stepsizes") for value in stepsizes],
