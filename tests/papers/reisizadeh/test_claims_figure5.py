@@ -1,24 +1,15 @@
-"""Figure 5 of Reisizadeh et al. at a fifth of its scale: 10 nodes, T = 100 and 300, patches of photographs, three seeds."""
+"""The races of Reisizadeh et al., from the stored runs of 50 nodes. The right panel's data are a stand-in."""
 
+import numpy as np
 import pytest
 
-from dqlab.experiments import reisizadeh
+from dqlab.experiments import papers, reisizadeh
+from dqlab.experiments.papers import races
 from dqlab.theory import reisizadeh as theory
 
-NODES = 10
-
-
-@pytest.fixture(scope="module")
-def figure():
-    methods = ["QuanTimed-DSGD", "Q-DSGD", "DSGD"]
-    found = {}
-
-    def run(panel):
-        if panel not in found:
-            found[panel] = reisizadeh.figure5(panel, trials=3, methods=methods, progress=False)
-        return found[panel]
-
-    return run
+NODES = 50
+PANELS = {"left": papers.read("reisizadeh-5"), "right": reisizadeh.full_run("right")}
+AUTHORS, EQUAL = races.join_decays(papers.read("reisizadeh-mnist"), papers.read("reisizadeh-mnist-equal")).values()
 
 
 def iteration(panel, accounting):
@@ -42,35 +33,46 @@ def better_in_every_seed(result, panel):
     return table.set_index("accounting")
 
 
-def test_figure_5_left(figure):
-    table = better_in_every_seed(figure("left"), "left")
-    assert (table.low > 1.5).all() and (table.high < 3.2).all() and (table["over DSGD"] > table["over Q-DSGD"]).all()
+def test_figure_5_left():
+    table = better_in_every_seed(PANELS["left"], "left")
+    assert table.low["digits"] < 2.31 < table.high["digits"]
+    seeds = races.compute_final_speedups(PANELS["left"])
+    assert seeds["Q-DSGD"].agg(["min", "max"]).round(2).tolist() == [1.98, 2.51]
+    assert (seeds["DSGD"] > seeds["Q-DSGD"]).all()
+    ends = PANELS["left"].frame.query("method == 'DSGD' and step == 800")
+    assert seeds.target.tolist() == ends.loss.tolist()
+    assert 0.95 < seeds.target.max() / (2 * np.log(2)) < 1  # one seed has barely learned more than to guess
 
 
-def test_figure_5_right(figure):
-    table = better_in_every_seed(figure("right"), "right")
+def test_figure_5_right():
+    table = better_in_every_seed(PANELS["right"], "right")
     assert (table["speedup"] > 1.7).all() and (table["over DSGD"] > table["over Q-DSGD"]).all()
 
 
-def test_per_step_a_deadline_costs_nothing(figure):
-    """At equal T both methods reach losses within a twentieth of each other: the deadline's batches are as good as fixed ones."""
-    for panel in ("left", "right"):
-        frame = figure(panel).frame
-        ends = frame[(frame.step == frame.horizon) & (frame.horizon == 300)].groupby("method").loss.mean()
-        assert ends["QuanTimed-DSGD"] == pytest.approx(ends["Q-DSGD"], rel=0.05)
+def test_the_speedup_on_mnist():
+    high = reisizadeh.measured_from(AUTHORS)
+    assert races.compute_speedups(EQUAL, high).min(axis=None) > 3
+    assert races.compute_speedups(AUTHORS, high).min(axis=1).between(1.5, 2).all()
+    assert (races.compute_speedups(AUTHORS, reisizadeh.common_level(AUTHORS))["DSGD"] < 1).all()
+    assert EQUAL.frame.groupby("method").loss.min().idxmin() == "DSGD"
 
 
-def test_the_clock_alone_explains_the_speedup_over_q_dsgd(figure):
+def test_per_step_a_deadline_costs_nothing():
+    ends = EQUAL.frame.query("step == horizon").groupby(["method", "horizon"]).loss.mean()
+    np.testing.assert_allclose(ends["QuanTimed-DSGD"], ends["Q-DSGD"], rtol=1e-3)
+
+
+def test_the_clock_alone_explains_the_speedup_over_q_dsgd():
     for accounting in ("digits", "bits"):
-        timed, fixed, _ = iteration("left", accounting)
-        over = reisizadeh.speedup(figure("left")).set_index("accounting")["over Q-DSGD"][accounting]
-        assert over == pytest.approx(fixed / timed, rel=0.1)
+        timed, fixed, _ = iteration("one hidden layer", accounting)
+        over = reisizadeh.speedup(EQUAL).set_index("accounting")["over Q-DSGD"][accounting]
+        assert over == pytest.approx(fixed / timed, rel=0.01)
 
 
-def test_true_bits_hardly_change_the_speedup(figure):
+def test_true_bits_hardly_change_the_speedup():
     """14 and 21 bits of 64 cost little more than 3 and 5 digits of 16."""
     grids = {panel: theory.grid_bits(reisizadeh.PANELS[panel].digits, 8.0) for panel in ("left", "right")}
     assert grids == {"left": 21, "right": 14}
     for panel in ("left", "right"):
-        speedups = reisizadeh.speedup(figure(panel)).set_index("accounting")["speedup"]
+        speedups = reisizadeh.speedup(PANELS[panel]).set_index("accounting")["speedup"]
         assert 0.93 < speedups["bits"] / speedups["digits"] < 1
