@@ -97,7 +97,7 @@ EXPERIMENTS = {
     # The equal decay is that of the fixed batch, so it changes only the method with a deadline.
     "reisizadeh-mnist-equal": Experiment(partial(race_on_mnist, "equal", RACERS[:1]), ("mnist",), 10),
     "xu-4": Experiment(run_histograms, ("cifar10_pair",), 7),
-    "xu-5": Experiment(run_paths, ("mnist", "mnist_test"), 60),
+    "xu-5": Experiment(run_paths, ("mnist", "mnist_test"), 68),
     "xu-table-3": Experiment(run_table, ("mnist", "mnist_test"), 180),
 }
 
