@@ -72,27 +72,29 @@ def download(name, file):
     """Get the file into the cache, and those beside it, as (file, path)."""
     import pooch
 
-    for part in file.beside:
-        download(name, part)
-    place = f"as {file.name}, into {cache()} or into a folder whose path is in the environment variable DQLAB_DATA"
+    parts = (*file.beside, file)
+    names = " and ".join(part.name for part in parts)
+    place = f"as {names}, into {cache()} or into a folder whose path is in the environment variable DQLAB_DATA"
     if file.url is None:
         raise DataUnavailable(f"{name} is in no folder here and has no address to download it from. Put it, {place}")
+    urls = " and ".join(part.url for part in parts)
     if is_offline():
         raise DataUnavailable(
             f"{name} is in no folder here, and the environment variable DQLAB_OFFLINE forbids downloads. Unset it, or "
-            f"get {file.url} in some other way and put it, {place}"
+            f"get {urls} in some other way and put it, {place}"
         )
     try:
-        path = pooch.retrieve(
-            file.url,
-            known_hash=file.checksum,
-            fname=file.name,
-            path=cache(),
-            downloader=pooch.HTTPDownloader(progressbar=True, timeout=30),
-        )
+        for part in parts:
+            path = pooch.retrieve(
+                part.url,
+                known_hash=part.checksum,
+                fname=part.name,
+                path=cache(),
+                downloader=pooch.HTTPDownloader(progressbar=True, timeout=30),
+            )
     except OSError as error:  # requests' exceptions are among them
         raise DataUnavailable(
-            f"{name} is in no folder here and cannot be downloaded ({error}). Get {file.url} in some other way and put it, "
+            f"{name} is in no folder here and cannot be downloaded ({error}). Get {urls} in some other way and put it, "
             f"{place}"
         ) from error
     return file, Path(path)

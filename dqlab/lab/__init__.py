@@ -284,7 +284,7 @@ def _run(parallel, trial, seed, work, missing, shared, progress):
     bar = tqdm(
         total=len(work),
         initial=len(work) - len(missing),
-        desc=qualified_name(trial),
+        desc=qualified_name(trial).rpartition(".")[2],  # the module would leave no room for the bar
         leave=False,
         disable=None if progress else True,
     )

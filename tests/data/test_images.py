@@ -98,7 +98,7 @@ def test_a_set_of_two_files_needs_both(home, monkeypatch):
     X, y, contents = small_mnist(monkeypatch)
     monkeypatch.setenv("DQLAB_DATA", str(home[0]))
     (home[0] / "images.gz").write_bytes(contents["images.gz"])
-    with pytest.raises(data.DataUnavailable, match="as labels.gz, into"):
+    with pytest.raises(data.DataUnavailable, match="as labels.gz and images.gz, into"):
         data.load("mnist")
     (home[0] / "labels.gz").write_bytes(contents["labels.gz"])
     found = data.load("mnist")

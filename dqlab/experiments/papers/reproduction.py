@@ -56,7 +56,7 @@ def reproduce(
     """
     figures = select_figures(only)
     names = list(dict.fromkeys(name for figure in figures for name in FIGURES[figure]))
-    print_cost(names)
+    print_cost(figures)
     fetch_data(names)
     folder = Path(folder)
     results: dict[str, Sweep] = {}
@@ -78,11 +78,15 @@ def select_figures(only: str | Sequence[str] | None) -> list[str]:
     return [_checks.choice(name, "only", tuple(FIGURES)) for name in dict.fromkeys(names or FIGURES)]
 
 
-def print_cost(names: Sequence[str]) -> None:
+def print_cost(figures: Sequence[str]) -> None:
     print("Expected processor minutes on a 2 GHz Xeon. The cores share them, and finished runs are not repeated.")
-    for name in names:
-        print(f"  {name:<24}{EXPERIMENTS[name].minutes:4.0f}")
-    print(f"  {'total':<24}{sum(EXPERIMENTS[name].minutes for name in names):4.0f}", flush=True)
+    total = 0.0
+    for names in dict.fromkeys(FIGURES[figure] for figure in figures):
+        label = ", ".join(figure for figure in figures if FIGURES[figure] == names)
+        minutes = sum(EXPERIMENTS[name].minutes for name in names)
+        total += minutes
+        print(f"  {label:<20}{minutes:4.0f}")
+    print(f"  {'total':<20}{total:4.0f}", flush=True)
 
 
 def fetch_data(names: Sequence[str]) -> None:
@@ -91,9 +95,9 @@ def fetch_data(names: Sequence[str]) -> None:
         try:
             fetch_whole(data_set)
         except (DataUnavailable, ValueError) as error:
-            missing.append(f"- {error}")
+            missing.append("- " + str(error).removeprefix("data: "))
     if missing:
-        raise DataUnavailable("\n".join(["Nothing was run, because data are missing:", *missing]))
+        raise DataUnavailable("\n".join(["Nothing was run, because data are missing or damaged:", *missing]))
 
 
 def compute(name: str, options: SweepOptions) -> Sweep:
