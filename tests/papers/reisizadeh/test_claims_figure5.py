@@ -36,6 +36,7 @@ def better_in_every_seed(result, panel):
 def test_figure_5_left():
     table = better_in_every_seed(PANELS["left"], "left")
     assert table.low["digits"] < 2.31 < table.high["digits"]
+    assert round(table.speedup["digits"], 2) == 2.41
     seeds = races.compute_final_speedups(PANELS["left"])
     assert seeds["Q-DSGD"].agg(["min", "max"]).round(2).tolist() == [1.98, 2.51]
     assert (seeds["DSGD"] > seeds["Q-DSGD"]).all()
@@ -50,10 +51,9 @@ def test_figure_5_right():
 
 
 def test_the_speedup_on_mnist():
-    high = reisizadeh.measured_from(AUTHORS)
-    assert races.compute_speedups(EQUAL, high).min(axis=None) > 3
-    assert races.compute_speedups(AUTHORS, high).min(axis=1).between(1.5, 2).all()
-    assert (races.compute_speedups(AUTHORS, reisizadeh.common_level(AUTHORS))["DSGD"] < 1).all()
+    for race, expected in ((EQUAL, [3.2, 1.1]), (AUTHORS, [1.7, 0.8])):
+        found = [reisizadeh.speedup(race, target).speedup[0] for target in races.list_targets(race, 2)]
+        assert np.round(found, 1).tolist() == expected
     assert EQUAL.frame.groupby("method").loss.min().idxmin() == "DSGD"
 
 
