@@ -118,10 +118,8 @@
    note: "Not in the paper. The bound of NQ-GD gains nothing from short steps."}
 - {id: "lin:fig-3", paper: lin, kind: Figure, number: "3", title: "Measured factors against the bounds (21), (23), (28)",
    chapter: differential/differential-quantization, label: lin-dq-figure-3, function: dqlab.experiments.lin.figure3,
-   test: "tests/experiments/test_lin_gradient_descent.py::test_measured_factors_keep_their_bounds", verdict: holds,
-   note: "500 instances a condition number in the full run; m, n and the condition numbers are not given in the text and are ours."}
-
-
+   test: "tests/papers/lin/test_claims_figures.py::test_lin_figure_3", verdict: reproduced,
+   note: "On 500 instances of Gaussian matrices and of ash331. The size and the condition number of the Gaussian matrices are ours."}
 
 # Momentum, differentially quantized
 - {id: "lin:eq-10-11", paper: lin, kind: Equation, number: "(10), (11), (31), (32)", title: "AGD, its step size and its momentum",
@@ -225,8 +223,8 @@
    note: "Where its file is; a random matrix of the same shape and condition number stands in elsewhere."}
 - {id: "lin:fig-4", paper: lin, kind: Figure, number: "4", title: "Measured factors of DQ-GD, DQ-AGD and DQ-HB, and both phase transitions",
    chapter: differential/momentum, label: lin-mom-figure-4, function: dqlab.experiments.lin.figure4,
-   test: "tests/experiments/test_lin_momentum.py::test_transitions_are_where_theory_puts_them", verdict: holds,
-   note: "500 instances a condition number in the full run; m, n and the condition numbers are ours. The first transition is measured within 0.15 bits, the second within 0.2 for κ = 10 and 100."}
+   test: "tests/papers/lin/test_claims_figures.py::test_lin_figure_4", verdict: reproduced,
+   note: "On the instances of Figure 3, both transitions are within 0.2 bits of the theory."}
 - {id: "lin:hb-alpha-long", paper: lin, kind: Remark, number: "Section III-D", title: "DQ-HB converges empirically with α = 0",
    chapter: differential/momentum, function: dqlab.experiments.lin.range_violations,
    test: "tests/experiments/test_lin_momentum.py::test_long_runs_with_alpha_zero_lose_their_rate", verdict: holds,
@@ -1271,12 +1269,16 @@
 # Speedup in seconds
 - {id: "reisizadeh:figure-5-left", paper: reisizadeh, kind: Figure, number: "5 (left)", title: "A network with four hidden layers: QuanTimed-DSGD reaches a loss 2.31 times sooner than the better of DSGD and Q-DSGD",
    chapter: collaborative/speedup-in-seconds, label: rei-sec-figure-5, function: dqlab.experiments.reisizadeh.figure5,
-   test: "tests/papers/reisizadeh/test_claims_figure5.py::test_figure_5_left", verdict: agrees on a stand-in,
-   note: "Between 1.5 and 3.2 times, on images that every machine has, for 10 of the 50 nodes, with T up to 300, and sooner in every one of three seeds. Which loss the 2.31 belongs to the text does not say: see Errata C14."}
+   test: "tests/papers/reisizadeh/test_claims_figure5.py::test_figure_5_left", verdict: reproduced,
+   note: "On two classes of CIFAR-10, with 50 nodes and the authors' loss: 1.98 to 2.51 times in five seeds, each read at its final loss of DSGD. The text does not say at which loss it reads its 2.31: see Errata C14."}
+- {id: "reisizadeh:mnist", paper: reisizadeh, kind: Remark, number: "on MNIST, after the authors' code", title: "QuanTimed-DSGD is up to 3 times as fast, says the abstract of MNIST and CIFAR-10 together",
+   chapter: collaborative/speedup-in-seconds, label: rei-sec-mnist, function: dqlab.experiments.reisizadeh.figure5,
+   test: "tests/papers/reisizadeh/test_claims_figure5.py::test_the_speedup_on_mnist", verdict: reproduced in part,
+   note: "At high target losses, with an equal weight decay for all methods. The code's decay depends on the batch, which lowers the speedup. DSGD ends at the lowest loss."}
 - {id: "reisizadeh:figure-5-right", paper: reisizadeh, kind: Figure, number: "5 (right)", title: "One hidden layer of 90 units: 1.7 times sooner",
    chapter: collaborative/speedup-in-seconds, label: rei-sec-figure-5, function: dqlab.experiments.reisizadeh.speedup,
    test: "tests/papers/reisizadeh/test_claims_figure5.py::test_figure_5_right", verdict: agrees on a stand-in,
-   note: "At the losses of T up to 300 it is more than 1.7 times: see Errata C14. The full protocol has 2.55 (2.51 to 2.59) at the loss that all reach and 3.7 (2.5 to 5.6) at that of T = 100; 1.7 lies below both. On images that every machine has; the paper's are two classes of ImageNet, it does not say which."}
+   note: "The speedup depends on the loss: see Errata C14. The full protocol has 2.55 (2.51 to 2.59) at the loss that all reach and 3.7 (2.5 to 5.6) at that of T = 100; 1.7 lies below both. On images that every machine has; the paper's are two classes of ImageNet, it does not say which."}
 - {id: "reisizadeh:figure-5-measured-from", paper: reisizadeh, kind: Figure, number: "5 (right)", title: "The highest loss at which the full run measures a speedup: that of its shortest horizon",
    chapter: collaborative/speedup-in-seconds, label: rei-sec-figure-5, function: dqlab.experiments.reisizadeh.measured_from,
    test: "tests/papers/reisizadeh/test_claims_targets.py::test_nothing_was_measured_above_the_shortest_runs", verdict: agrees on a stand-in,
@@ -1292,15 +1294,15 @@
    chapter: collaborative/speedup-in-seconds, function: dqlab.experiments.reisizadeh.expected_seconds,
    test: "tests/papers/reisizadeh/test_claims_targets.py::test_the_best_deadline_of_the_sweep_grows_as_the_target_shrinks", verdict: holds,
    note: "Predicted for exact messages and a capped step, for a tenth, a hundredth and a thousandth of the initial loss, on three noisy problems."}
-- {id: "reisizadeh:figure-5-per-step", paper: reisizadeh, kind: Figure, number: "5", title: "Per step a deadline costs nothing: at equal T QuanTimed-DSGD and Q-DSGD reach the same loss",
-   chapter: collaborative/speedup-in-seconds, label: rei-sec-figure-5, function: dqlab.experiments.reisizadeh.figure5_curves,
-   test: "tests/papers/reisizadeh/test_claims_figure5.py::test_per_step_a_deadline_costs_nothing", verdict: agrees on a stand-in}
-- {id: "reisizadeh:figure-5-clock", paper: reisizadeh, kind: Figure, number: "5 (left)", title: "The speedup over Q-DSGD is that of the clock: the ratio of the seconds of a step",
-   chapter: collaborative/speedup-in-seconds, label: rei-sec-figure-5, function: dqlab.theory.reisizadeh.deadline_iteration,
-   test: "tests/papers/reisizadeh/test_claims_figure5.py::test_the_clock_alone_explains_the_speedup_over_q_dsgd", verdict: agrees on a stand-in}
+- {id: "reisizadeh:figure-5-per-step", paper: reisizadeh, kind: Remark, number: "beyond Figure 5", title: "On MNIST, with equal step sizes and weight decay, QuanTimed-DSGD and Q-DSGD reach the same loss at equal T, within 0.1 %",
+   chapter: collaborative/speedup-in-seconds, label: rei-sec-mnist, function: dqlab.experiments.reisizadeh.figure5_curves,
+   test: "tests/papers/reisizadeh/test_claims_figure5.py::test_per_step_a_deadline_costs_nothing", verdict: holds}
+- {id: "reisizadeh:figure-5-clock", paper: reisizadeh, kind: Remark, number: "beyond Figure 5", title: "In that race the speedup over Q-DSGD is the ratio of the seconds per step",
+   chapter: collaborative/speedup-in-seconds, label: rei-sec-mnist, function: dqlab.theory.reisizadeh.deadline_iteration,
+   test: "tests/papers/reisizadeh/test_claims_figure5.py::test_the_clock_alone_explains_the_speedup_over_q_dsgd", verdict: holds}
 - {id: "reisizadeh:figure-5-bits", paper: reisizadeh, kind: Figure, number: "5", title: "With messages counted in bits and not as s/16 the speedup is less by a few percent",
    chapter: collaborative/speedup-in-seconds, label: rei-sec-figure-5, function: dqlab.experiments.reisizadeh.talking,
-   test: "tests/papers/reisizadeh/test_claims_figure5.py::test_true_bits_hardly_change_the_speedup", verdict: agrees on a stand-in,
+   test: "tests/papers/reisizadeh/test_claims_figure5.py::test_true_bits_hardly_change_the_speedup", verdict: holds,
    note: "s decimal digits on [-8, 8] are 14 bits for s = 3 and 21 for s = 5; an exact number has 64."}
 - {id: "reisizadeh:alpha-and-disagreement", paper: reisizadeh, kind: Remark, number: "beyond Figure 5", title: "A larger α makes nodes disagree more, also with exact messages",
    chapter: collaborative/speedup-in-seconds, function: dqlab.algorithms.quantimed_dsgd,
@@ -1645,31 +1647,35 @@
    test: "tests/papers/xu/test_claims_images.py::test_only_the_product_of_eta_and_lambda_matters", verdict: holds}
 - {id: "xu:figure-4", paper: xu, kind: Figure, number: "4", title: "Gradients of a convolutional and of a fully connected layer over the iterations are near to Gaussian",
    chapter: adaptive/convolutional-networks, label: xu-nets-figure-4, function: dqlab.experiments.xu.gradient_histograms,
-   test: "tests/papers/xu/test_claims_images.py::test_figure_4_gradients_over_the_iterations", verdict: agrees in part on a stand-in,
-   note: "In the first convolution roughly, in the first full layer not: see Errata D36. The rule 0.75 mean |v| costs less than a quarter more error on average. On a small network of AlexNet's type and patches of two photographs."}
-- {id: "xu:table-3-images", paper: xu, kind: Table, number: "3 (images)", title: "Eleven methods on LeNet and on a network of AlexNet's type: accuracy, sparsity and error",
+   test: "tests/papers/xu/test_claims_images.py::test_figure_4_gradients_over_the_iterations", verdict: reproduced in part,
+   note: "On a small AlexNet and two classes of CIFAR-10, both have heavier tails: see Errata D36. The rule 0.75 mean |v| costs only 5 % more error on average."}
+- {id: "xu:table-3-images", paper: xu, kind: Table, number: "3 (MNIST)", title: "Eleven methods on LeNet: accuracy, sparsity and error",
    chapter: adaptive/convolutional-networks, label: xu-nets-table-3, function: dqlab.experiments.xu.image_table3,
-   test: "tests/papers/xu/test_claims_images.py::test_table_3_images_a_kept_run_again", verdict: agrees in part on a stand-in,
-   note: "On 4,000 digits and 1,600 patches for two passes, so that levels differ from the paper's: it gives neither the passes nor the networks. Absolute errors do not compare quantizers, within a family neither: see Errata D34."}
-- {id: "xu:table-3-images-error", paper: xu, kind: Table, number: "3 (images)", title: "On networks, too, threshold quantization has a smaller error than ternary quantization",
+   test: "tests/papers/xu/test_claims_images.py::test_table_3_on_mnist", verdict: reproduced in part,
+   note: "After two passes the accuracies are within 0.5 points of the paper's or, for RDA, higher, and RDA is more than 90 % sparse. The paper gives neither the passes nor the network's sizes. Absolute errors cannot be compared: see Errata D34. For CIFAR-10 we have only a stand-in."}
+- {id: "xu:table-3-images-cmd", paper: xu, kind: Table, number: "3 (MNIST)", title: "CMD adagrad has 10 to 22 % zeros, more than proximal gradient descent",
+   chapter: adaptive/convolutional-networks, label: xu-nets-table-3, function: dqlab.experiments.xu.image_table3,
+   test: "tests/papers/xu/test_claims_images.py::test_table_3_cmd_has_few_zeros_but_many_small_weights", verdict: not reproduced,
+   note: "We find less than 2 %, with or without quantization, but many weights that are nearly zero. That the authors used a tolerance is a conjecture."}
+- {id: "xu:table-3-images-error", paper: xu, kind: Table, number: "3 (MNIST)", title: "On networks, too, threshold quantization has a smaller error than ternary quantization",
    chapter: adaptive/convolutional-networks, label: xu-nets-table-3, function: dqlab.experiments.xu.orderings,
-   test: "tests/papers/xu/test_claims_images.py::test_table_3_images_threshold_has_the_smaller_error", verdict: agrees on a stand-in,
-   note: "More than three times smaller in all pairs; a scale and a threshold for each tensor, which the paper leaves open."}
-- {id: "xu:table-3-images-rda", paper: xu, kind: Table, number: "3 (images)", title: "With the paper's settings, which give it the larger λ, RDA adagrad gives sparser networks than CMD adagrad",
+   test: "tests/papers/xu/test_claims_images.py::test_table_3_images_threshold_has_the_smaller_error", verdict: reproduced,
+   note: "In all pairs, with a scale and a threshold for each tensor, which the paper leaves open."}
+- {id: "xu:table-3-images-rda", paper: xu, kind: Table, number: "3 (MNIST)", title: "With the paper's settings, which give it the larger λ, RDA adagrad gives sparser networks than CMD adagrad",
    chapter: adaptive/convolutional-networks, label: xu-nets-table-3, function: dqlab.experiments.xu.orderings,
-   test: "tests/papers/xu/test_claims_images.py::test_table_3_images_rda_is_sparser", verdict: agrees on a stand-in}
-- {id: "xu:table-3-images-prox", paper: xu, kind: Remark, number: "beyond Table 3", title: "On digits, proximal gradient descent with a larger step size is as accurate as CMD adagrad",
+   test: "tests/papers/xu/test_claims_images.py::test_table_3_images_rda_is_sparser", verdict: reproduced}
+- {id: "xu:table-3-images-prox", paper: xu, kind: Remark, number: "beyond Table 3", title: "On 4,000 digits, proximal gradient descent with a larger step size is as accurate as CMD adagrad",
    chapter: adaptive/convolutional-networks, function: dqlab.experiments.xu.image_table3,
    test: "tests/papers/xu/test_claims_images.py::test_prox_gd_matches_cmd_with_a_larger_step_size", verdict: holds}
 - {id: "xu:table-3-images-pattern", paper: xu, kind: Table, number: "3 (MNIST)", title: "Ternary quantization costs RDA sparsity, more so both ways; threshold quantization costs none",
    chapter: adaptive/convolutional-networks, label: xu-nets-table-3, function: dqlab.experiments.xu.image_table3,
-   test: "tests/papers/xu/test_claims_images.py::test_table_3_images_threshold_keeps_the_sparsity_of_rda", verdict: agrees in part on a stand-in,
-   note: "For CMD the order is not seen: after two passes hardly a weight is zero. In accuracy ternary RDA is not behind."}
+   test: "tests/papers/xu/test_claims_images.py::test_table_3_images_threshold_keeps_the_sparsity_of_rda", verdict: reproduced in part,
+   note: "In our runs ternary quantization costs sparsity only when it is used both ways, and much less than in the paper."}
 - {id: "xu:figure-5", paper: xu, kind: Figure, number: "5", title: "Sparsity grows with λ for both methods, and with η for QCMD; for QRDA η has less effect",
    chapter: adaptive/convolutional-networks, label: xu-nets-figure-5, function: dqlab.experiments.xu.network_paths,
-   test: "tests/papers/xu/test_claims_images.py::test_figure_5_sparsity_over_lambda_and_eta", verdict: agrees in part on a stand-in,
-   note: "Less than λ has, but not little: see Errata D35."}
+   test: "tests/papers/xu/test_claims_images.py::test_figure_5_sparsity_over_lambda_and_eta", verdict: reproduced in part,
+   note: "On our LeNet, with one seed, η has about as much effect on QRDA as λ: see Errata D35."}
 - {id: "xu:figure-6-images", paper: xu, kind: Figure, number: "6 (images)", title: "Seconds of a step on networks at 100 MB/s: doubly quantized QRDA transmits least",
    chapter: adaptive/convolutional-networks, label: xu-nets-figure-6, function: dqlab.experiments.xu.transmission,
-   test: "tests/papers/xu/test_claims_images.py::test_figure_6_images_messages", verdict: agrees in part on a stand-in,
-   note: "Its messages were longer than dense two-bit ones, since a mask selects far more than what is not zero in the end: see Errata D26. 48.03 % and 96.06 % are a formula: see Errata D32."}
+   test: "tests/papers/xu/test_claims_images.py::test_figure_6_images_messages", verdict: reproduced,
+   note: "On MNIST, for transmission. With the threshold, its messages were longer than dense two-bit ones, since a mask selects far more than what is not zero in the end: see Errata D26. 48.03 % and 96.06 % are a formula: see Errata D32."}

@@ -1778,8 +1778,8 @@
     The code may have summed where (2) or (17) takes a mean, which makes these penalties smaller in effect.
   correct: >-
     With (2), (17) and rows of norm 1 no coordinate ever leaves 0 at $\lambda\ge\frac12$, and $\lambda$ has to be below about
-    $\max|f'(0)|$. With $\lambda/T$ the models are sparse, but not those of Table 3: 11.4 % of the words are left on
-    newsgroups, where the paper has 1.8 %.
+    $\max|f'(0)|$. With $\lambda/T$ the models are sparse: on newsgroups we keep about 7,100 of 62,061 weights, and the
+    paper 24,300 of 1,355,191. The features differ, so this neither confirms nor refutes that reading.
   evidence: >-
     On the embedded texts $\max|f'(0)|$ is more than 10 times below 0.1 and 50 times below 0.5, and $x=0$ after 40 steps of
     the 32-bit, the ternary and the threshold method at both. With $0.5/T$ the 32-bit model is 98.5 to 99.9 % sparse after
@@ -1849,12 +1849,12 @@
     For QRDA the sparsity is mainly affected by $\lambda$, and $\eta$ has less effect; in Section 4 it is controlled only through
     $\lambda$.
   reading: >-
-    "Less effect" is what we find on networks, too.
+    The threshold in (17) does not contain $\eta$, and on the paper's network $\eta$ may well have less effect.
   correct: >-
     "Only" is too strong. If only normalised layers are trained and $\epsilon=\delta=0$, the zeros depend on $\eta\lambda$ and $x_1/\eta$.
   evidence: >-
-    LeNet, one pass over 4,000 digits: 12.9 % of the weights are left with Table 2's numbers, 2.8 % with ten times $\lambda$,
-    4.6 % with ten times $\eta$, and 32 % with a tenth of $\eta$.
+    LeNet, two passes over MNIST, one seed: 4.2 % of the weights are nonzero with Table 2's settings. Ten times $\lambda$
+    leaves 1.0 %, and ten times $\eta$ 0.8 %; a tenth leaves 17.9 % and 14.6 %.
   test: tests/papers/xu/test_errata_images.py::test_D35_eta_moves_the_sparsity_of_qrda_as_lambda_does
   chapter: adaptive/convolutional-networks
 - id: D36
@@ -1867,11 +1867,11 @@
   reading: >-
     The rule of thumb, for whose sake the sentence stands, does well enough on both.
   correct: >-
-    On our smaller network and data it is not, for the fully connected layer: the peak is sharp and the tails are heavy. The
-    rule does well all the same, because errors are flat in the threshold.
+    On our smaller network both layers have a sharper peak and heavier tails than a Gaussian, the fully connected one more so.
+    The rule does well all the same, because the error changes little with the threshold.
   evidence: >-
-    First full layer of a network of AlexNet's type, 0 to 30 steps: the kurtosis is above 8 in every histogram, the best
-    threshold above $1.1$ times the mean of $|v|$, and 0.75 times that mean has 10 to 20 % more error on average.
+    First full layer of a small AlexNet on two classes of CIFAR-10, 0 to 300 steps: the kurtosis is above 5 in every histogram,
+    the best threshold above $0.9$ times the mean of $|v|$, and 0.75 times that mean has 5 % more error on average.
   test: tests/papers/xu/test_errata_images.py::test_D36_gradients_of_a_full_layer_are_not_near_gaussian
   chapter: adaptive/convolutional-networks
 - id: D37

@@ -17,7 +17,8 @@ from sphinx.application import Sphinx
 from tests.conftest import ROOT
 
 ON_STAND_INS = ("agrees on a stand-in", "agrees in part on a stand-in")
-VERDICTS = {"holds", "tight", "holds with a correction", "not checkable by computation", *ON_STAND_INS}
+ON_REAL_DATA = ("reproduced", "reproduced in part", "not reproduced")
+VERDICTS = {"holds", "tight", "holds with a correction", "not checkable by computation", *ON_STAND_INS, *ON_REAL_DATA}
 CLAIMS = ledger.load("claims")
 ERRATA = ledger.load("errata")
 by_id = {"ids": lambda entry: entry["id"]}
@@ -227,7 +228,7 @@ def test_claim(claim):
     assert claim["paper"] in ledger.PAPERS and claim["id"].startswith(claim["paper"] + ":")
     assert claim["verdict"] in VERDICTS
     assert_chapter_exists(claim["chapter"])
-    if claim["verdict"] in ("holds with a correction", "not checkable by computation", "agrees in part on a stand-in"):
+    if claim["verdict"] not in ("holds", "tight", "reproduced", "agrees on a stand-in"):
         assert claim.get("note"), "say which correction, or why no computation can check it"
     if claim["kind"] in ("Figure", "Table") or "label" in claim:
         assert f"({claim['label']})=" in claim_places.read_text(claim["chapter"])

@@ -98,7 +98,7 @@ EXPERIMENTS = {
     "reisizadeh-mnist-equal": Experiment(partial(race_on_mnist, "equal", RACERS[:1]), ("mnist",), 10),
     "xu-4": Experiment(run_histograms, ("cifar10_pair",), 7),
     "xu-5": Experiment(run_paths, ("mnist", "mnist_test"), 68),
-    "xu-table-3": Experiment(run_table, ("mnist", "mnist_test"), 180),
+    "xu-table-3": Experiment(run_table, ("mnist", "mnist_test"), 175),
 }
 
 # What `make papers ONLY=` takes, and the experiments behind each.

@@ -5,9 +5,12 @@ import pytest
 from threadpoolctl import threadpool_limits
 
 import dqlab as dq
-from dqlab.experiments import xu
+from dqlab.experiments import papers, xu
 from dqlab.theory import xu as theory
 from tests.support.xu import of_layers, small_network
+
+MNIST = papers.read("xu-table-3")
+PATCHES = xu.kept_images("image_patches")
 
 
 def adagrad(method, problem, x, free, eta, penalty, steps=8):
@@ -54,65 +57,88 @@ def test_table_3_images_a_kept_run_again():
     assert again.up == pytest.approx(row.up, rel=0.02) and again.error == pytest.approx(row.error, rel=0.2)
 
 
+def test_table_3_on_mnist():
+    assert MNIST.frame.groupby("method").trial.nunique().tolist() == [3] * 11
+    assert (MNIST.frame.steps * 4 * 16 == 2 * 60_000).all()
+    table = xu.beside_the_paper(MNIST, "MNIST")
+    is_rda = table.index.str.contains("RDA")
+    lead = table.accuracy - table["printed accuracy"]
+    assert lead[~is_rda].abs().max() < 0.5
+    assert lead[is_rda].min() > 0
+    assert table.sparsity[is_rda].min() > 90
+
+
+def test_table_3_cmd_has_few_zeros_but_many_small_weights():
+    means = MNIST.frame.groupby("method").mean()
+    assert means.sparsity.filter(like="CMD").max() < 2 < means.sparsity["32-bits Prox-gd"]
+    for method, row in means[~means.index.str.contains("RDA")].iterrows():
+        fits_a_tolerance = row["below 1e-4"] < xu.TABLE3["MNIST"][method].sparsity < row["below 1e-3"]
+        assert fits_a_tolerance == method.startswith(("32-bits CMD", "Threshold"))
+
+
 def test_table_3_images_threshold_has_the_smaller_error():
     """Eight comparisons at 95 % each: all intervals are on one side."""
-    for data in ("digits", "image_patches"):
-        table = xu.orderings(xu.kept_images(data))
-        errors = table[table.value == "error"]
-        assert len(errors) == 4 and (errors.verdict == "holds").all() and np.exp(errors.difference).min() > 3
+    for result in (MNIST, PATCHES):
+        errors = xu.orderings(result).query("value == 'error'")
+        assert errors.verdict.tolist() == ["holds"] * 4
 
 
 def test_table_3_images_rda_is_sparser():
-    for data in ("digits", "image_patches"):
-        table = xu.orderings(xu.kept_images(data))
-        assert (table[table.claim == "RDA is sparser than CMD"].low > 0).all()
-    digits = xu.orderings(xu.kept_images("digits"))
-    assert (digits[digits.claim == "RDA is sparser than CMD"].low > 40).all()
+    for result, least in ((MNIST, 80), (PATCHES, 0)):
+        table = xu.orderings(result)
+        assert table[table.claim == "RDA is sparser than CMD"].low.min() > least
 
 
 def test_table_3_images_threshold_keeps_the_sparsity_of_rda():
-    """The pattern of the paper's five sparsities: ternary loses, more so both ways; the threshold does not."""
+    """What our sparsities share with the paper's: ternary loses when it is used both ways, and the threshold does not."""
     for sparsity in (
-        xu.kept_images("digits").frame.groupby("method").sparsity.mean(),
+        MNIST.frame.groupby("method").sparsity.mean(),
         {name: row.sparsity for name, row in xu.TABLE3["MNIST"].items()},
     ):
         full = sparsity["32-bits RDA adagrad"]
-        assert sparsity["Ternary RDA adagrad"] < sparsity["Ternary RDA adagrad†"] - 4 < full - 4
+        assert sparsity["Ternary RDA adagrad"] < min(sparsity["Ternary RDA adagrad†"], full) - 1
         assert sparsity["Threshold RDA adagrad†"] > full and sparsity["Threshold RDA adagrad"] > full
 
 
 def test_figure_4_gradients_over_the_iterations():
-    """Kept histograms, and one of them made again: the start of the first seed, before anything is trained."""
+    rows = xu.layer_rows(papers.read("xu-4"))
+    means = rows.assign(excess=rows["rule"] / rows.exact - 1).groupby("layer").mean(numeric_only=True)
+    conv, full = (means.loc[layer] for layer in xu.LAYERS)
+    assert 4 < conv["kurtosis"] < full["kurtosis"]
+    assert means.excess.round(2).tolist() == [0.05, 0.05]
+    assert round((rows["rule"] / rows.exact).max(), 2) == 1.16
+    assert (means["ternary"] > 6 * means["rule"]).all()
+
+
+def test_a_stored_histogram_of_the_stand_in_again():
+    """The start of the first seed, before anything is trained."""
     kept = xu.layer_rows(xu.kept_images("histograms"))
     again = xu.layer_rows(xu.gradient_histograms("image_patches", [0], trials=1, seed=0, progress=False))
     for row in again.itertuples():
         (old,) = kept[(kept.layer == row.layer) & (kept.iteration == 0) & (kept.trial == 0)].itertuples()
         assert row.kurtosis == pytest.approx(old.kurtosis, rel=1e-2)
-        assert np.allclose(row.density, old.density, atol=0.05) and row.density.sum() * 0.2 == pytest.approx(
-            1, abs=0.03
-        )
-    means = kept.groupby("layer")[["kurtosis", "exact", "rule", "ternary"]].mean()
-    conv, full = (means.loc[layer] for layer in xu.LAYERS)
-    assert conv["kurtosis"] < 6 < 10 < full["kurtosis"]
-    assert (means["rule"] < 1.25 * means["exact"]).all() and (means["ternary"] > 6 * means["rule"]).all()
+        assert np.allclose(row.density, old.density, atol=0.05)
+        assert row.density.sum() * 0.2 == pytest.approx(1, abs=0.03)
 
 
 def test_figure_5_sparsity_over_lambda_and_eta():
-    runs = xu.kept_images("paths").frame.groupby(["method", "varied", "factor"]).sparsity.mean()
+    runs = papers.read("xu-5").frame.groupby(["method", "varied", "factor"]).sparsity.mean()
     for method in xu.ADAGRAD:
         assert runs[method, "penalty"].is_monotonic_increasing and np.ptp(runs[method, "penalty"]) > 0.05
     assert runs["cmd_adagrad", "stepsize"].is_monotonic_increasing
+    assert runs["cmd_adagrad"].max() < 0.06
 
 
 def test_figure_6_images_messages():
     """From bits of real messages: both ways between a thirty-second and three of thirty-two bits; one way about half."""
-    for data in ("digits", "image_patches"):
-        saved = xu.transmission(xu.kept_images(data)).saved
+    for result in (PATCHES, MNIST):
+        saved = xu.transmission(result).saved
         for family in ("CMD", "RDA"):
             for quantizer in ("Ternary", "Threshold"):
                 one, two = saved[f"{quantizer} {family} adagrad†"], saved[f"{quantizer} {family} adagrad"]
                 assert 0.43 < one < 0.75 and 0.905 < two < 0.969
         assert saved.idxmax() in ("Threshold RDA adagrad", "Ternary RDA adagrad")
+    assert saved[saved > 1 - 2 / 32].index.tolist() == ["Ternary RDA adagrad"]
     assert theory.savings_two_way(432_222, 432_222) == pytest.approx(0.90625, abs=1e-4)
 
 

@@ -30,7 +30,8 @@ def test_D31_the_penalties_for_qrda_silence_it(text):
     run = xu.run_method("32-bits RDA adagrad", problem, settings, seed=1, steps=700, reading="whole run")
     assert 98.5 < 100 * run.sparsity[-1] < 99.9 and text.accuracy(run.final) > 0.85
     kept = xu.beside_the_paper(xu.full_table3("news20"), "news20").loc["32-bits RDA adagrad"]
-    assert (100 - kept["sparsity"], 100 - kept["printed sparsity"]) == pytest.approx((11.4, 1.8), abs=0.05)
+    assert round((1 - kept["sparsity"] / 100) * xu.full_table3("news20").frame.dim[0], -2) == 7100
+    assert round((1 - kept["printed sparsity"] / 100) * xu.TABLE1["news20"].inputs, -2) == 24_300
 
 
 def test_D32_the_quoted_savings_are_one_formula_at_one_density():
