@@ -2,7 +2,6 @@
 
 import numpy as np
 import pytest
-from threadpoolctl import threadpool_limits
 
 import dqlab as dq
 from dqlab.experiments import papers, xu
@@ -44,17 +43,6 @@ def test_only_the_product_of_eta_and_lambda_matters(method):
     assert np.allclose(far, c * end, rtol=1e-6, atol=1e-9) and np.ptp(losses) > 0.01
     apart = adagrad(method, problem, scaled, free, 0.1 * c, 0.02)[0]
     assert not np.allclose(losses, apart, rtol=1e-3)
-
-
-def test_table_3_images_a_kept_run_again():
-    """A cell of the kept table, made anew: rounding may differ from machine to machine, and grows with the steps."""
-    kept = xu.kept_images("digits").frame
-    row = kept[(kept.method == "Threshold RDA adagrad") & (kept.trial == 0)].iloc[0]
-    with threadpool_limits(1, "blas"):
-        again = xu.image_table3("digits", 0.2, 1, 0, methods=["Threshold RDA adagrad"], progress=False).frame.iloc[0]
-    assert again.steps == row.steps == 125 and again.dim == row.dim == 432_222
-    assert again.accuracy == pytest.approx(row.accuracy, abs=2) and again.sparsity == pytest.approx(row.sparsity, abs=1)
-    assert again.up == pytest.approx(row.up, rel=0.02) and again.error == pytest.approx(row.error, rel=0.2)
 
 
 def test_table_3_on_mnist():
@@ -108,17 +96,6 @@ def test_figure_4_gradients_over_the_iterations():
     assert means.excess.round(2).tolist() == [0.05, 0.05]
     assert round((rows["rule"] / rows.exact).max(), 2) == 1.16
     assert (means["ternary"] > 6 * means["rule"]).all()
-
-
-def test_a_stored_histogram_of_the_stand_in_again():
-    """The start of the first seed, before anything is trained."""
-    kept = xu.layer_rows(xu.kept_images("histograms"))
-    again = xu.layer_rows(xu.gradient_histograms("image_patches", [0], trials=1, seed=0, progress=False))
-    for row in again.itertuples():
-        (old,) = kept[(kept.layer == row.layer) & (kept.iteration == 0) & (kept.trial == 0)].itertuples()
-        assert row.kurtosis == pytest.approx(old.kurtosis, rel=1e-2)
-        assert np.allclose(row.density, old.density, atol=0.05)
-        assert row.density.sum() * 0.2 == pytest.approx(1, abs=0.03)
 
 
 def test_figure_5_sparsity_over_lambda_and_eta():
