@@ -429,6 +429,8 @@ def receive(quantizer, message, scale=1.0, shared=0, *, out=None):
     array([-0.75,  0.25])
     """
     kernel = receive.kernel(quantizer)
+    if isinstance(message, (bytes, bytearray, memoryview)):
+        raise TypeError("message: expected a Message, got bytes; use dqlab.bits.Message.from_bytes(data, nbits)")
     shared = check_key(quantizer, shared)
     if out is None:
         dtype = np.float32 if isinstance(scale, np.float32) else np.float64

@@ -146,6 +146,8 @@ def test_bad_inputs_are_named(cls, which):
                 verb(q, u)
     with pytest.raises(TypeError, match="u"):
         dqq.encode(q, "text")
+    with pytest.raises(TypeError, match=r"Message\.from_bytes"):
+        dqq.receive(q, b"from a file")
     for scale in (0.0, -1.0, np.nan, np.inf):
         for verb in (dqq.encode, dqq.quantize, dqq.send):
             with pytest.raises(ValueError, match="scale"):
