@@ -117,16 +117,23 @@ def check_rank(singular, shape, A=None, names=None):
 
 
 @jit(fastmath=True)
-def gram_times_minus(gram, x, moment):
+def _gram_times_minus(gram, x, moment):
     """gram @ x - moment, from what lies below the diagonal: for n in the hundreds reading the matrix takes longest."""
     out = -moment
-    for i in range(add_product(gram, x, out) if COMPILED else 0, x.size):
+    for i in range(add_product(gram, x, out), x.size):
         row, s = gram[i], 0.0
         for j in range(i):
             s += row[j] * x[j]
             out[j] += row[j] * x[i]
         out[i] += s + row[i] * x[i]
     return out
+
+
+def _gram_times_minus_in_numpy(gram, x, moment):
+    return gram @ x - moment
+
+
+gram_times_minus = _gram_times_minus if COMPILED else _gram_times_minus_in_numpy
 
 
 @jit(fastmath=True)

@@ -12,6 +12,7 @@ from .. import _checks
 from .._jit import buffers
 from .._jit._arrays import copy_at, copy_to
 from .._jit._generic import jit
+from .._jit.simd import COMPILED
 from ..bits import (
     check_message,
     concatenate,
@@ -183,7 +184,7 @@ def kth_largest(sizes, k):
 
 
 @jit
-def kth_of_few(sizes, k):
+def _kth_of_few(sizes, k):
     """``kth_largest`` bit by bit: the largest number that at least k reach. Bits of numbers >= 0 are in their order."""
     bits = np.empty(sizes.size, np.int64)
     in_all = -1
@@ -202,6 +203,13 @@ def kth_of_few(sizes, k):
             if reached >= k:
                 found = tried
     return np.int64(found).view(np.float64)
+
+
+def _kth_of_few_in_numpy(sizes, k):
+    return np.float64(np.partition(sizes, -k)[-k])
+
+
+kth_of_few = _kth_of_few if COMPILED else _kth_of_few_in_numpy
 
 
 @jit(inline="always")
