@@ -91,7 +91,19 @@
     }
   }
 
+  // Paper cannot wait for an answer, so the question gets a page of its own before the page with its result.
+  function printQuestionsFirst() {
+    for (const result of document.querySelectorAll(".dq-slide .dq-result")) {
+      const slide = result.closest("section");
+      const question = slide.cloneNode(true);
+      question.querySelectorAll(".dq-result, aside.notes").forEach(part => part.remove());
+      question.querySelectorAll("[id]").forEach(part => part.removeAttribute("id"));
+      slide.before(question);
+    }
+  }
+
   async function start() {
+    if (isPrint) printQuestionsFirst();
     const printed = new Promise(resolve => Reveal.on("pdf-ready", resolve));
     await Reveal.initialize({
       ...chooseLayout(), center: false, hash: true, slideNumber: "c/t", transition: "none", navigationMode: "linear",

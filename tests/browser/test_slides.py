@@ -319,3 +319,18 @@ def test_a_deck_prints_one_slide_per_page(visitor):
         )
         assert page.locator(".dq-result").first.is_visible()
         assert len(re.findall(rb"/Type\s*/Page\b", page.pdf(prefer_css_page_size=True))) == boxes.count()
+
+
+def test_a_result_is_printed_on_the_page_after_its_question(visitor):
+    name = "differential/differential-quantization.html"
+    deck = parse(HTML / "slides" / name)
+    with open_deck(visitor, name, query="?print-pdf") as page:
+        wait(page)
+        page.emulate_media(media="print")
+        sheets = page.locator(".pdf-page").all()
+        results = [at for at, sheet in enumerate(sheets) if sheet.locator(".dq-result").is_visible()]
+        assert len(results) == len(deck.select(".dq-result")) > 0
+        assert len(sheets) == len(deck.select(".dq-slide")) + len(results)
+        for at in results:
+            assert at - 1 not in results
+            assert sheets[at - 1].locator(".dq-predict").inner_text() == sheets[at].locator(".dq-predict").inner_text()
