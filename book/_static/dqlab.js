@@ -221,6 +221,8 @@ document.addEventListener("DOMContentLoaded", () => {
   // On a phone the theme moves the sidebar into a dialog, which opens at its top.
   const dialog = document.getElementById("pst-primary-sidebar-modal");
   if (dialog) new MutationObserver(() => dqReveal(link)).observe(dialog, { attributeFilter: ["open"] });
+  // The link to this chapter's lab loads no new page, so the dialog would stay in front of the lab.
+  link.parentElement.querySelector(".dq-lab-mark")?.addEventListener("click", () => dialog?.close());
 });
 
 // Mark the current section in the page's contents. The theme notices only a heading that enters the top of the window,

@@ -97,3 +97,21 @@ def test_the_contents_mark_the_current_section(visitor):
         page.locator("h1").last.evaluate(PLACE, 400)
         expect(marked).to_have_count(0)
         assert page.problems == []
+
+
+def test_the_keyboard_unfolds_the_appendix(visitor):
+    with visitor.page("book/intro.html", typeset=False) as page:
+        appendix = page.locator(".dq-part", has_text="Glossary")
+        expect(page.locator(".dq-part a:visible")).to_have_count(0)
+        appendix.locator("summary").first.press("Enter")
+        page.keyboard.press("Tab")
+        expect(appendix.locator("a").first).to_be_focused()
+
+
+def test_a_phone_closes_the_sidebar_to_show_the_lab_of_this_chapter(visitor):
+    with visitor.page("book/workbench/differences.html", width=360, typeset=False) as page:
+        page.emulate_media(reduced_motion="reduce")
+        page.locator(".primary-toggle").dispatch_event("click")
+        page.locator("li.current .dq-lab-mark").click()
+        expect(page.locator("dialog[open]")).to_have_count(0)
+        expect(page.locator("h2", has_text="Lab: ")).to_be_in_viewport()
