@@ -4,7 +4,7 @@ from __future__ import annotations
 
 CODE = "code"
 SETUP = "setup"
-CHECK = "check"
+BOOK_TEST = "the book's test"
 TEST = "test of the exercise"
 OUTPUT_NAMES = {"dq-explore": "figure", "dq-picture": "figure", "dq-table": "table"}
 
@@ -19,5 +19,5 @@ def name_code(source: str, html: str | None, *, is_first: bool, is_test: bool, h
     if is_first and "import " in source:
         return SETUP
     if "assert" in source or html is not None:
-        return CHECK
+        return BOOK_TEST
     return CODE

@@ -140,7 +140,7 @@ def test_folded_code_is_a_form_with_the_label_of_the_page(folder, sources):
     cells = [cell for name in sources.chapters for cell in json.loads((folder / name).read_bytes())["cells"]]
     folded = [cell for cell in cells if "jupyter" in cell["metadata"]]
     assert folded == [cell for cell in cells if cell["metadata"].get("cellView") == "form"]
-    labels = ["Setup", "Check", "Code", "Test of the exercise", "Predict, then run"]
+    labels = ["Setup", "The book's test", "Code", "Test of the exercise", "Predict, then run"]
     labels += ["Code of the figure", "Code of the table", "Code of the output"]
     assert {cell["source"][0] for cell in folded} == {f"# @title {label}\n" for label in labels}
 

@@ -31,6 +31,20 @@ def draw_picture(caption):
     return dq.figures.Picture("<svg></svg>", "A line.", caption, "key")
 
 
+def list_discussions():
+    """What may follow the result of a prediction, by heading."""
+    text = "One.\n\n<!-- slide\n- Point.\n-->\n\nTwo.\n\n- Item.\n\n"
+    return {
+        "to-end": [new_markdown_cell(text + "(a-label)=\nThree.")],
+        "to-heading": [new_markdown_cell(text + "### Next\n\nThree.")],
+        "to-test": [new_markdown_cell(text), make_cell("assert True", "hide-cell")],
+        "to-cell": [new_markdown_cell(text), make_cell("setting", "hide-cell"), make_cell("other", shows="6")],
+        "to-table": [new_markdown_cell(text + "| a |\n|---|\n| b |")],
+        "to-box": [new_markdown_cell(text + "```{note}\nThree.\n```")],
+        "to-equation": [new_markdown_cell(text + "```{math}\n:label: cited\nx\n```")],
+    }
+
+
 def list_sections():
     """The cells of the second chapter, by heading."""
     import pandas
@@ -72,6 +86,10 @@ def list_sections():
             new_markdown_cell("Text."),
             make_cell("unrelated", shows="4"),
         ],
+        **{
+            heading: [make_cell("question", "hide-input", shows=question), make_cell("result", shows="5"), *cells]
+            for heading, cells in list_discussions().items()
+        },
     }
 
 
@@ -116,25 +134,43 @@ def test_a_link_names_the_output_whose_code_it_folds(page):
     assert not page.select("#outputs details.hide .cell_output")
 
 
-def test_the_imports_of_a_chapter_are_not_called_a_check(page):
+def test_the_imports_of_a_chapter_are_not_called_a_test(page):
     assert read_texts(page, "#start summary") == ["Setup"]
 
 
 def test_consecutive_folded_cells_share_a_link(page):
-    assert read_texts(page, "#ladder > .cell > details > summary") == ["Check and code of the figure", "Check"]
+    names = read_texts(page, "#ladder > .cell > details > summary")
+    assert names == ["The book's test and code of the figure", "The book's test"]
     assert read_texts(page.select_one("#ladder details"), "pre") == ["prepare", "verify", "agrees", "draw"]
     assert page.select("#ladder > .cell > .cell_output figure")
 
 
 def test_the_test_of_an_exercise_keeps_its_own_cell(page):
-    assert read_texts(page, "#exercise summary") == ["Check", "Test of the exercise", "Code"]
+    assert read_texts(page, "#exercise summary") == ["The book's test", "Test of the exercise", "Code"]
     assert read_texts(page, ".cell.tag_exercise-test pre") == ["test"]
 
 
 def test_cells_are_veiled_up_to_the_next_question_or_text(page):
-    assert read_texts(page, ".dq-question .cell_input") == ["question1", "question2"]
+    assert read_texts(page, "#predictions .dq-question .cell_input") == ["question1", "question2"]
     assert read_texts(page, ".dq-result-1 .cell_input") == ["result1", "result2"]
     assert read_texts(page, ".dq-result-2 .cell_input") == ["result3"]
+
+
+@pytest.mark.parametrize(
+    "heading, veiled",
+    [
+        ("to-end", ["One.", "Two.", "Item.", "Three."]),
+        ("to-heading", ["One.", "Two.", "Item."]),
+        ("to-test", ["One.", "Two.", "Item."]),
+        ("to-cell", ["One."]),
+        ("to-table", ["One."]),
+        ("to-box", []),
+        ("to-equation", []),
+    ],
+)
+def test_a_discussion_is_veiled_but_no_introduction(page, heading, veiled):
+    assert read_texts(page, f"#{heading} [class*=dq-result-]:not(.cell)") == veiled
+    assert ("discussion" in page.select_one(f"#{heading} .dq-ask").text) == bool(veiled)
 
 
 def test_a_notebook_drops_slide_marks_outside_code():

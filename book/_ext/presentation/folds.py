@@ -72,6 +72,6 @@ def take_contents(cell: nodes.Element) -> list[nodes.Element]:
 
 
 def format_label(names: list[str]) -> str:
-    """Such as "Check and code of the figure". Plain "code" is named only if there is nothing else."""
+    """Such as "The book's test and code of the figure". Plain "code" is named only if there is nothing else."""
     specific = [name for name in dict.fromkeys(names) if name != CODE]
     return " and ".join(specific or [CODE]).capitalize()
