@@ -5,11 +5,13 @@ The commands for the book and for teaching are run by the files of this name in 
 
 import json
 import os
+import re
 import shutil
 import sys
 
 import pytest
 
+from tests.conftest import ROOT
 from tests.support.checkout import Checkout
 from tests.support.commands import run_activated, runs
 
@@ -57,13 +59,23 @@ def test_make_gives_pip_to_an_environment_of_uv_and_explains_an_old_one(tmp_path
     assert "Python 3.9 is too old" in said and "delete .venv" in said
 
 
-FIRST_RESULT = [".venv/bin/dqlab example first.toml", ".venv/bin/dqlab run first.toml"]
-
-
-def test_the_first_result(checkout):
-    *_, table = [run_activated(checkout, command) for command in FIRST_RESULT]
+def test_the_first_result_and_its_edit(checkout):
+    guide = (ROOT / "book/appendix/first-steps.md").read_text(encoding="utf8")
+    write, run, run_again = re.findall(r"^\.venv/bin/dqlab .*", guide, flags=re.M)
+    run_activated(checkout, write)
+    table = run_activated(checkout, run)
     assert all(name in table for name in ("EF21", "DIANA", "MARINA", "GD"))
     assert (checkout / "first-results/figure.svg").is_file() and checkout.run("git status --porcelain") == ""
+
+    results = checkout / "first-results/table.csv"
+    before = results.read_bytes()
+    old, new = re.search(r"replace `(.+?)` by `(.+?)`", guide).groups()
+    experiment = checkout / "first.toml"
+    experiment.write_text(experiment.read_text("utf8").replace(old, new), "utf8")
+    report = run_activated(checkout, run_again)
+    reused, total = re.search(r"(\d+) of (\d+) runs reused", report).groups()
+    assert 0 < int(reused) < int(total)
+    assert results.read_bytes() != before
 
 
 # --- contributing ----------------------------------------------------------------------------------------------------
