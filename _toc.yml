@@ -74,6 +74,7 @@ parts:
       - file: book/coursework/capstone
       - file: book/instructors
       - file: book/instructors-handing-out
+      - file: book/instructors-publishing
       - file: book/instructors-grading
   - caption: Appendix
     chapters:
@@ -146,6 +147,8 @@ parts:
           - file: book/appendix/api-topics/comparison-results
           - file: book/appendix/api-topics/lab-sweeps
           - file: book/appendix/api-topics/workbench-live
+      - file: book/appendix/api-stores
+      - file: book/appendix/api-distortion
       - file: book/appendix/api-figures
         sections:
           - file: book/appendix/api-topics/figures-plots

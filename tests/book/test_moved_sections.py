@@ -1,0 +1,67 @@
+"""Links to sections of the guides lead to their text, in a repository and in the built book, also after a move."""
+
+import re
+
+import pytest
+from bs4 import BeautifulSoup
+from markdown_it import MarkdownIt
+
+from tests.conftest import ROOT
+
+# The released page, its anchor, and the page that has the section now.
+MOVED_IN_BOOK = [
+    ("book/appendix/api-workbench.md", "stored-results", "api-stores.md"),
+    ("book/appendix/api-workbench.md", "what-a-store-sees", "api-stores.md"),
+    ("book/appendix/api-workbench.md", "error-against-bits", "api-distortion.md"),
+    ("book/appendix/api-workbench.md", "arrays-with-shapes", "api-distortion.md"),
+]
+MOVED = [
+    *MOVED_IN_BOOK,
+    ("CONTRIBUTING.md", "publish-the-site", "book/instructors-publishing.md"),
+    ("CONTRIBUTING.md", "other-hosts-and-settings", "book/instructors-publishing.md"),
+]
+
+
+def render(path):
+    """Render Markdown as GitHub does, with an id for each heading."""
+    html = MarkdownIt().enable("table").render(path.read_text(encoding="utf8"))
+    page = BeautifulSoup(html, "html.parser")
+    for heading in page.select("h1, h2, h3, h4"):
+        heading["id"] = re.sub(r"[^\w -]", "", heading.text.lower()).replace(" ", "-")
+    return page
+
+
+def read_built(path):
+    built = ROOT / "_build/html" / path.relative_to(ROOT).with_suffix(".html")
+    return BeautifulSoup(built.read_text(encoding="utf8"), "html.parser")
+
+
+@pytest.mark.parametrize(("old", "anchor", "new"), MOVED)
+def test_an_old_anchor_points_to_its_section_in_a_repository(old, anchor, new):
+    source = ROOT / old
+    assert render(source).find(id=anchor).find_next("a")["href"] == new
+    assert render(source.parent / new).find(id=anchor)
+
+
+@pytest.mark.built
+@pytest.mark.parametrize(("old", "anchor", "new"), MOVED_IN_BOOK)
+def test_an_old_anchor_points_to_its_section_in_the_built_book(old, anchor, new):
+    source = ROOT / old
+    assert read_built(source).find(id=anchor).find_next("a")["href"] == new.replace(".md", ".html")
+    assert read_built(source.parent / new).find(id=anchor)
+
+
+@pytest.mark.parametrize(("name", "anchor"), [("api-workbench.md", "workbench"), ("kernels.md", "build-it")])
+def test_a_renamed_or_shortened_section_keeps_its_anchor(name, anchor):
+    assert render(ROOT / "book/appendix" / name).find(id=anchor)
+
+
+@pytest.mark.parametrize("name", ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "book/instructors-publishing.md"])
+def test_links_in_a_repository_lead_to_files_and_headings(name):
+    source = ROOT / name
+    for link in render(source).select('a[href]:not([href*=":"])'):
+        file, _, anchor = link["href"].partition("#")
+        target = source.parent / file if file else source
+        assert target.exists(), link
+        if anchor:
+            assert render(target).find(id=anchor), link
