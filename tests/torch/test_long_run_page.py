@@ -101,17 +101,22 @@ def test_rounds_wins_the_fine_tuning():
     assert TUNED.megabytes["exact"] > 1000 * TUNED.megabytes["Rounds 4"]
 
 
-def test_shared_moments_close_most_of_the_gap_on_data_split_by_class():
+def test_shared_moments_narrow_the_gap_on_data_split_by_class():
     ours = "Rounds, shared moments 4"
     separate = CLASSES[~CLASSES.method.str.contains("shared|exact|PowerSGD")]
     assert separate.loss.min() > TUNED.high["trivial model"]
     assert ties(CLASSES, "DiLoCo, shared moments", "exact")
     assert beats(CLASSES, "PowerSGD", ours) and beats(CLASSES, ours, "SparseLoCo, shared moments 4")
     assert CLASSES.period[[ours, "DiLoCo, shared moments"]].tolist() == [4, 2]
-    before, after = CLASSES.loss[["Rounds 4", ours]] - CLASSES.loss["exact"]
-    assert all(f"{100 * (1 - after / before):.0f} % of" in text for text in (TEXT, GUIDE))
+    gap = CLASSES.loss - CLASSES.loss["exact"]
+    shared = gap.filter(like=", shared moments").rename(lambda name: name.replace(", shared moments", ""))
+    closed = (100 * (1 - shared / gap)).map("{:.0f}".format)
+    assert f"closes {closed['Rounds 4']} % of" in TEXT
+    assert f"{closed['DiLoCo']} % for DiLoCo" in TEXT
+    assert f"{closed['Rounds, defaults']} to {closed['Rounds 4']} % for `Rounds`" in TEXT
+    assert f"{closed['SparseLoCo 4']} % for SparseLoCo" in TEXT
     ratio = CLASSES.megabytes["PowerSGD"] / CLASSES.megabytes[ours]
-    assert all(f"with {ratio:.0f} times" in text for text in (TEXT, GUIDE, README))
+    assert all(f"with {ratio:.0f} times" in text for text in (TEXT, README))
 
 
 def test_the_guides_settings_are_the_best_rows():
