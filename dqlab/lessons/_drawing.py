@@ -29,6 +29,8 @@ LINE_HEIGHT = 19
 FRAME_HEIGHT = 200
 GAP = 6
 SAMPLE_LENGTH = 28  # of a line in the legend
+DOT_RADIUS = 2.5  # of a point between two gaps
+MARKER_RADIUS = 4.5  # of a curve with one point, which must stand out on another curve
 MIN_PIXELS = 333  # the width at which letters are 11 pixels high
 MAX_PIXELS = 500
 MAX_POINTS = 2000  # of a longer curve, the lowest and highest points of short stretches are drawn
@@ -124,6 +126,11 @@ def _draw_line(path: str, number: int, colour: str) -> str:
     return f'<path d="{path}" fill="none" stroke="{colour}" stroke-width="2" stroke-dasharray="{dash}"/>'
 
 
+def _draw_dot(x: float, y: float, curve: Curve) -> str:
+    radius = MARKER_RADIUS if len(curve.y) == 1 else DOT_RADIUS
+    return f'<circle cx="{x:.1f}" cy="{y:.1f}" r="{radius}" fill="{curve.colour}"/>'
+
+
 def _draw_legend(curves: list[Curve]) -> tuple[list[str], float]:
     """The legend, in rows above the frame where it hides no curve, and its height."""
     parts = []
@@ -137,7 +144,10 @@ def _draw_legend(curves: list[Curve]) -> tuple[list[str], float]:
         if x + width > WIDTH:
             x = GAP
             y += LINE_HEIGHT
-        parts.append(_draw_line(f"M{x:.1f} {y - 9:.1f}h{SAMPLE_LENGTH}", number, curve.colour))
+        if len(curve.y) == 1:
+            parts.append(_draw_dot(x + SAMPLE_LENGTH / 2, y - 9, curve))
+        else:
+            parts.append(_draw_line(f"M{x:.1f} {y - 9:.1f}h{SAMPLE_LENGTH}", number, curve.colour))
         parts += _draw_lines_of_text(lines, x + SAMPLE_LENGTH + GAP, y - 5, "start")
         x += width + 2 * GAP
         y += LINE_HEIGHT * (len(lines) - 1)
@@ -178,7 +188,7 @@ def _draw_curve(curve: Curve, number: int, frame: Frame) -> list[str]:
             kept = stretch[_select_extremes(y[stretch])]
             path += _trace(x[kept].tolist(), y[kept].tolist(), frame)
         elif len(stretch) == 1 and frame.top <= y[stretch[0]] <= frame.bottom:
-            dots.append(f'<circle cx="{x[stretch[0]]:.1f}" cy="{y[stretch[0]]:.1f}" r="2.5" fill="{curve.colour}"/>')
+            dots.append(_draw_dot(x[stretch[0]], y[stretch[0]], curve))
     return [_draw_line(path, number, curve.colour), *dots]
 
 

@@ -88,7 +88,7 @@ def plot(
 ) -> None:
     """Show a line plot in a notebook or in a page of the book. In a terminal, print its description.
 
-    Values that are not finite, or not positive on a logarithmic axis, are gaps.
+    Values that are not finite, or not positive on a logarithmic axis, are gaps. A curve of one point is a dot.
 
     Parameters
     ----------

@@ -77,6 +77,14 @@ def test_values_that_an_axis_cannot_show_are_gaps(draw):
     assert figure.alt.endswith("goes from 1 to 7.")
 
 
+def test_a_curve_of_one_point_is_a_large_dot_in_the_plot_and_the_legend(draw):
+    figure = draw({"line": [1, 2, 3], "here": ([1], [2])})
+    sample, dot = find_all(figure, "circle")
+    assert sample.get("fill") == dot.get("fill")
+    assert float(dot.get("r")) > 2 * float(list_curves(figure)[0].get("stroke-width"))
+    assert f"L{dot.get('cx')} {dot.get('cy')}" in list_curves(figure)[0].get("d")
+
+
 def test_curves_are_cut_at_the_limits(draw):
     expected = np.array([[0, 0.5, 1.5, 2], [0, 1, 1, 0]])
     assert read_values(draw([0, 2, 0], ylim=(0, 1))) == pytest.approx(expected, abs=0.01)
