@@ -17,6 +17,7 @@ RECORDS = Path(__file__).with_name("labs")
 MAX_LINES = 30
 ANSWER = re.compile(r"^:::\{admonition\} Answer\n:class: dropdown\n(.*?)^:::$", re.DOTALL | re.MULTILINE)
 NO_CLAIM = re.compile(r"`[^`]*`|\$+[^$]*\$+|\]\([^)]*\)")  # code, formulas and the targets of links
+DESCRIPTION = re.compile(r'aria-label="[^"]*"')  # which also tells of points outside the axes
 each_lab = pytest.mark.parametrize("path", LABS, ids=lambda path: path.stem)
 
 
@@ -64,6 +65,14 @@ def test_a_lab_draws_and_prints_at_its_corners_and_at_random_points(path):
 
 
 @each_lab
+def test_every_slider_changes_the_picture(path):
+    moves = [{name: span.high if start == span.low else span.low} for name, (span, start) in read_sliders(path).items()]
+    frames = compute_frames(path, [{}, *moves])
+    first, *moved = [DESCRIPTION.sub("", frame["plots"][0]) for frame in frames]
+    assert [move for move, picture in zip(moves, moved, strict=True) if picture == first] == []
+
+
+@each_lab
 def test_the_answers_quote_what_the_lab_prints(path):
     record = read_record(path)
     questions = read_questions(path)
@@ -78,3 +87,17 @@ def test_the_answers_quote_what_the_lab_prints(path):
         known.append(number)
     quoted = list_numbers(NO_CLAIM.sub("", " ".join(ANSWER.findall(questions))))
     assert quoted and [number for number in quoted if number not in known] == []
+
+
+def test_short_trellis_blocks_keep_the_stated_fractions_of_the_gain_on_average():
+    (path,) = [path for path in LABS if path.stem == "trellis"]
+    blocks = (512, 60, 16, 4)
+    settings = [{"block": block} for block in blocks]
+    totals = dict.fromkeys(blocks, 0.0)
+    for seed in range(1, 7):
+        frames = compute_frames(path, settings, ("rng(0).permutation", f"rng({seed}).permutation"))
+        for block, frame in zip(blocks, frames, strict=True):
+            totals[block] += float(list_numbers(frame["notes"]["printed"])[2])
+    assert totals[60] / totals[512] > 0.9
+    assert totals[16] / totals[512] == pytest.approx(0.75, abs=0.08)
+    assert totals[4] / totals[512] < 0.3

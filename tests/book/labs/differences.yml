@@ -11,7 +11,9 @@ as printed:
   - {set: {alpha: 0.6, eta: 0.01}, prints: "DIANA: final distance above 10 EF21: final distance 0.35"}
   - {set: {eta: 0.9}, prints: "DIANA: final distance above 10 EF21: final distance 0.88"}
   - {set: {eta: 1}, prints: "DIANA: final distance above 10 EF21: final distance 4.2e-05"}
-edit: ["memory + alpha", "0.99 * memory + alpha"]
+  - {set: {eta: 1.1}, prints: "DIANA: final distance above 10 EF21: final distance 0.00017"}
+  - {set: {eta: 1.3}, prints: "DIANA: final distance above 10 EF21: final distance 1.7"}
+edit: ["memory = memory + alpha", "memory = 0.99 * memory + alpha"]
 after the edit:
   - {set: {disagreement: 1}, prints: "DIANA: final distance 0.018 EF21: final distance 0.0018"}
   - {set: {disagreement: 10}, prints: "DIANA: final distance 0.18 EF21: final distance 0.016"}

@@ -18,7 +18,7 @@ as printed:
     prints: "factor: assumed 0.752, worker 0.920 worker's final distance: 6.8e-06 server's final distance: 0.000697"
   - set: {mu: 2, K: 16}
     prints: "factor: assumed 0.752, worker 0.920 worker's final distance: 6.8e-06 server's final distance: 0.00087"
-edit: ["u = g - error", "u = g"]
+edit: ["u = g - error", "u = g - 0 * error"]
 after the edit:
   - set: {K: 2}
     prints: "factor: assumed 0.818, worker 0.827 worker's final distance: 9.61e-10 server's final distance: 624"

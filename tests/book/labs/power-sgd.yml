@@ -11,7 +11,8 @@ as printed:
   - {set: {rank: 1, eta: 0.3, k: 3}, prints: "PowerSGD: 20 steps uncompressed: 20 steps"}
   - {set: {rank: 1, eta: 0.3, k: 4}, prints: "PowerSGD: 27 steps uncompressed: 20 steps"}
   - {set: {rank: 1, eta: 0.3, k: 6}, prints: "PowerSGD: 64 steps uncompressed: 20 steps"}
-edit: ["parts, q = power_step", "parts, _ = power_step"]
+  - {set: {rank: 1}, prints: "PowerSGD: 116 steps uncompressed: 135 steps"}
+edit: ["parts, q = power_step(wanted, q)", "parts, _ = power_step(wanted, q)"]
 after the edit:
   - {set: {}, prints: "PowerSGD: final distance 0.555 uncompressed: 135 steps"}
   - {set: {k: 4}, prints: "PowerSGD: 135 steps uncompressed: 135 steps"}

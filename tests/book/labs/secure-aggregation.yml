@@ -11,10 +11,10 @@ as printed:
   - {set: {n: 100, b: 5, agreement: 0}, prints: "wrapped sums: 7 of 200 relative squared error: 1.2336 most common total mask: 13 of 200"}
   - {set: {n: 100, b: 6, agreement: 0}, prints: "wrapped sums: 0 of 200 relative squared error: 0.4383 most common total mask: 8 of 200"}
   - {set: {b: 5, spacing: 2}, prints: "wrapped sums: 1 of 200 relative squared error: 0.1608 most common total mask: 10 of 200"}
-  - {set: {b: 5, spacing: 2.1}, prints: "wrapped sums: 0 of 200 relative squared error: 0.0922 most common total mask: 10 of 200"}
+  - {set: {b: 5, spacing: 2.2}, prints: "wrapped sums: 0 of 200 relative squared error: 0.0933 most common total mask: 10 of 200"}
   - {set: {n: 100, b: 5, spacing: 11}, prints: "wrapped sums: 1 of 200 relative squared error: 0.2366 most common total mask: 13 of 200"}
   - {set: {n: 100, b: 5, spacing: 12}, prints: "wrapped sums: 0 of 200 relative squared error: 0.1647 most common total mask: 13 of 200"}
   - {set: {n: 2}, prints: "wrapped sums: 0 of 200 relative squared error: 0.2527 most common total mask: 8 of 200"}
-edit: ["integers(modulus,", "integers(2,"]
+edit: ["masks = rng.integers(modulus,", "masks = rng.integers(2,"]
 after the edit:
   - {set: {n: 2}, prints: "wrapped sums: 0 of 200 relative squared error: 0.2527 most common total mask: 103 of 200"}
