@@ -32,7 +32,7 @@ class SweepOptions(TypedDict):
 class Experiment(NamedTuple):
     compute: Callable[[SweepOptions], Sweep]
     data: tuple[str, ...]
-    minutes: float  # of processor time, measured when the stored result was made
+    minutes: float  # of processor time, about what the stored result took
 
 
 def run_gaussian(figure: int, options: SweepOptions, instances: int = INSTANCES) -> Sweep:
@@ -98,7 +98,7 @@ EXPERIMENTS = {
     "reisizadeh-mnist-equal": Experiment(partial(race_on_mnist, "equal", RACERS[:1]), ("mnist",), 10),
     "xu-4": Experiment(run_histograms, ("cifar10_pair",), 7),
     "xu-5": Experiment(run_paths, ("mnist", "mnist_test"), 68),
-    "xu-table-3": Experiment(run_table, ("mnist", "mnist_test"), 175),
+    "xu-table-3": Experiment(run_table, ("mnist", "mnist_test"), 185),
 }
 
 # What `make papers ONLY=` takes, and the experiments behind each.

@@ -46,7 +46,7 @@ def test_only_the_product_of_eta_and_lambda_matters(method):
 
 
 def test_table_3_on_mnist():
-    assert MNIST.frame.groupby("method").trial.nunique().tolist() == [3] * 11
+    assert MNIST.frame.groupby("method").trial.nunique().tolist() == [5] * 11
     assert (MNIST.frame.steps * 4 * 16 == 2 * 60_000).all()
     table = xu.beside_the_paper(MNIST, "MNIST")
     is_rda = table.index.str.contains("RDA")
