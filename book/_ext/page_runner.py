@@ -40,7 +40,7 @@ MAX_BOXES = 100  # the page starts a box at every change between stdout and stde
 MAX_PLOTS = 20
 MAX_VERDICTS = 20
 MAX_TRACEBACK_FRAMES = 20
-AVAILABLE = "This page has only NumPy and the standard library. plot, sliders, Range, expect and check need no import."
+AVAILABLE = "This page has only NumPy, dqlab and the standard library"
 HELPERS = {name: getattr(lessons, name) for name in lessons.__all__}
 
 _labs: dict[str, Lab] = {}  # that of the last run, by its cells
@@ -219,16 +219,24 @@ def execute(source: str, filename: str, namespace: dict[str, object]) -> None:
     sys.displayhook(eval(compile(ast.Expression(last.value), filename, "eval", dont_inherit=True), namespace))
 
 
+def find_missing_module(error: BaseException) -> str | None:
+    """The module that could not be imported. dqlab may have put its own advice on installing in front."""
+    for one in (error, error.__cause__):
+        if isinstance(one, ModuleNotFoundError) and one.name:
+            return one.name
+    return None
+
+
 def format_error(error: BaseException, filenames: list[str]) -> str:
     """A traceback of the lines in the cells, without those of this file or of NumPy."""
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename in filenames]
+    if frames and (module := find_missing_module(error)):  # Pyodide's message recommends packages that the site lacks
+        advice = "draw with plot, or use a notebook" if module == "matplotlib" else "use a notebook"
+        return f"Line {frames[-1].lineno} of {frames[-1].filename.strip('<>')} needs {module}. {AVAILABLE}: {advice}.\n"
     lines = traceback.format_list(frames[-MAX_TRACEBACK_FRAMES:])
     if lines:
         lines.insert(0, "Traceback (most recent call last):\n")
-    if isinstance(error, ModuleNotFoundError):  # Pyodide's own message recommends packages that the site lacks
-        lines.append(f"ModuleNotFoundError: No module named {error.name!r}. {AVAILABLE}\n")
-    else:
-        lines += traceback.format_exception_only(error)
+    lines += traceback.format_exception_only(error)
     if isinstance(error, EOFError):
         lines.append("This page cannot read input(). Write the value into the code.\n")
     return "".join(lines)

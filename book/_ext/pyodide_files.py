@@ -1,4 +1,4 @@
-"""Get Pyodide, NumPy and the editor for the browser, and put the first two into the site.
+"""Get Pyodide, NumPy and the editor for the browser, and put the first two into the site, with dqlab.
 
 npm and pip download the pinned archives by package name, so the user's own registry settings apply. An archive is used
 only if its SHA-256 is the pinned one. Without them the book is built all the same, and its cells have no buttons;
@@ -20,6 +20,7 @@ from typing import NamedTuple
 
 import editor_files
 import platformdirs
+from page_python import bytecode, library
 
 ROOT = Path(__file__).resolve().parents[2]
 DOWNLOAD_SECONDS = 300
@@ -56,8 +57,8 @@ ARGUMENTS = {
     "--no-deps --only-binary=:all: --retries=1 --disable-pip-version-check",
 }
 PYODIDE_MEMBERS = ["pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"]
-# Named by the pins, so that no browser combines cached files of two versions.
-FOLDER = f"_static/python/{PYODIDE.sha256[:6]}{NUMPY.sha256[:6]}"
+# Named by the pins and the repacking, so that no browser combines cached files of two versions.
+FOLDER = f"_static/python/{PYODIDE.sha256[:6]}{NUMPY.sha256[:6]}{bytecode.DIGEST[:4]}"
 
 
 class DownloadError(Exception):
@@ -125,13 +126,19 @@ def install(cache: Path, site: Path) -> None:
         shutil.copyfile(cache / NUMPY.filename, part / "numpy.whl")
         part.rename(target)
     shutil.copytree(Path(__file__).with_name("pyodide_licences"), target / "licences", dirs_exist_ok=True)
+    bytecode.replace_sources(target, cache)
     pack_helpers(target / "helpers.zip")
+    write_archive(target / "library.zip", library.list_library())
 
 
 def pack_helpers(target: Path) -> None:
     """Write an archive with the modules that run cells, and with `dqlab.lessons` as the package `lessons`."""
     files = {f"lessons/{path.name}": path for path in sorted((ROOT / "dqlab" / "lessons").glob("*.py"))}
     files |= {name: Path(__file__).with_name(name) for name in ("page_labs.py", "page_runner.py")}
+    write_archive(target, files)
+
+
+def write_archive(target: Path, files: dict[str, Path]) -> None:
     with zipfile.ZipFile(target, "w") as archive:
         for name, path in files.items():
             archive.writestr(zipfile.ZipInfo(name, FIRST_DAY), path.read_bytes(), zipfile.ZIP_DEFLATED)

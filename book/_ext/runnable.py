@@ -1,4 +1,4 @@
-"""Let readers edit and run the cells tagged ``from-scratch``, ``lab`` and ``exercise``, and keep their progress.
+"""Let readers edit and run the cells tagged ``from-scratch``, ``lab``, ``exercise`` and ``in-page``, and keep their work.
 
 `_static/runnable` does so in the page. This extension gives it the ids of the cells, under which work is stored.
 """
@@ -15,7 +15,7 @@ from sphinx.application import Sphinx
 from sphinx.config import Config
 from sphinx.environment import BuildEnvironment
 
-TAGS = ("from-scratch", "lab", "exercise")
+TAGS = ("from-scratch", "lab", "exercise", "in-page")
 ID_CLASS = "dq-cell-"
 CONTENTS = "runnable/contents.js"
 # No modules, which fail on file://.
@@ -25,7 +25,9 @@ IN_CHAPTERS = [
     "runnable/output.js",
     "runnable/lab.js",
     "runnable/session.js",
+    "runnable/edits.js",
     "runnable/cells.js",
+    "runnable/chapter.js",
 ]
 
 

@@ -102,5 +102,5 @@ def test_an_exercise_that_asks_for_a_proof_has_a_folded_hint(path):
 def test_the_ids_of_runnable_cells_are_unique_in_the_book():
     """Readers' work is stored under them."""
     cells = [cell for path in LESSONS for cell in read_cells(path)]
-    ids = [cell["id"] for cell in cells if {"from-scratch", "lab", "exercise"} & set(cell["tags"])]
+    ids = [cell["id"] for cell in cells if {"from-scratch", "lab", "exercise", "in-page"} & set(cell["tags"])]
     assert len(ids) == len(set(ids))

@@ -3,6 +3,7 @@
 import hashlib
 import io
 import os
+import re
 import sys
 import tarfile
 import zipfile
@@ -109,12 +110,32 @@ def test_the_site_gets_one_version_with_licences_and_the_librarys_own_helpers(re
     target.with_name("older").mkdir(parents=True)
     pyodide_files.install(registry.obtain(), tmp_path / "site")
     assert list(target.parent.iterdir()) == [target]
-    expected = {*pyodide_files.PYODIDE_MEMBERS, "numpy.whl", "helpers.zip", "licences"}
+    expected = {*pyodide_files.PYODIDE_MEMBERS, "numpy.whl", "helpers.zip", "library.zip", "licences"}
     assert {path.name for path in target.iterdir()} == expected
     assert "Mozilla Public License" in (target / "licences" / "pyodide.txt").read_text(encoding="utf8")
     with zipfile.ZipFile(target / "helpers.zip") as helpers:
         for path in (ROOT / "dqlab" / "lessons").glob("*.py"):
             assert helpers.read(f"lessons/{path.name}") == path.read_bytes()
+
+
+def test_the_library_in_the_site_is_unchanged_and_has_no_coursework(registry, tmp_path):
+    pyodide_files.install(registry.obtain(), tmp_path)
+    with zipfile.ZipFile(tmp_path / pyodide_files.FOLDER / "library.zip") as library:
+        names = set(library.namelist()) - {"without_numba.py"}
+        assert "dqlab/quantizers/top_k.py" in names
+        assert all(library.read(name) == (ROOT / name).read_bytes() for name in names)
+    assert [name for name in names if re.search("coursework|grad(ing|er)|master|visible_tests", name)] == []
+
+
+def test_without_a_working_node_the_site_keeps_the_sources_and_gets_bytecode_later(registry, tmp_path, capsys):
+    wheel = tmp_path / pyodide_files.FOLDER / "numpy.whl"
+    registry.write_tool(tmp_path / "node", "open(f'{sys.argv[3]}/numpy.whl', 'w').write('half'); sys.exit(1)")
+    pyodide_files.install(registry.obtain(), tmp_path)
+    assert wheel.read_text() == "a wheel" and "start slowly" in capsys.readouterr().out
+    registry.write_tool(tmp_path / "node", "for name in sys.argv[4:]: open(f'{sys.argv[3]}/{name}', 'w').write('code')")
+    for _ in range(2):
+        pyodide_files.install(registry.obtain(), tmp_path)
+    assert wheel.read_text() == "code" and registry.log.read_text().count("node") == 2
 
 
 def test_a_book_without_pyodide_is_not_up_to_date_once_it_can_be_had(registry, monkeypatch):

@@ -15,6 +15,7 @@ SELECTORS = {
     "from-scratch": ".cell.tag_from-scratch",
     "exercise": ".cell.tag_exercise",
     "lab": ".cell.tag_lab",
+    "library": ".cell.tag_library",
     "own": ".dq-own .cell",
 }
 
@@ -29,8 +30,11 @@ class Cell:
     @property
     def editor(self):
         """The editor, which appears when the cell comes into view."""
-        self.element.evaluate("cell => cell.scrollIntoView({block: 'center', behavior: 'instant'})")
-        editor = self.element.locator(".cell_input").get_by_role("textbox")
+        for fold in self.element.locator(".dq-lab-code:not([open]) > summary").all():
+            fold.click()
+        code = self.element.locator(".cell_input")
+        code.evaluate("code => code.scrollIntoView({block: 'center', behavior: 'instant'})")
+        editor = code.get_by_role("textbox")
         editor.wait_for()
         return editor
 

@@ -64,7 +64,6 @@ def drag(page, handle, pixels, notes):
 def test_the_picture_follows_a_drag_and_the_keys_and_nothing_jumps(visitor, width, mode):
     with visitor.page(CHAPTER, width, mode, typeset=False) as page:
         lab = PageLab(page)
-        lab.editor.wait_for()
         lab.wait_for("factor per step: 0.818")
         assert not [address for address in page.loaded if "pyodide" in address]
         before = lab.measure()
@@ -104,7 +103,7 @@ def test_edits_pins_errors_and_stop(fresh_page):
 
     original = method.source
     method.fill(original.replace("code + 0.5", "code + 0.0"))
-    expect(lab.state).to_have_text("The code has changed: move a slider, or press Run.")
+    expect(lab.state).to_have_text("The code has changed: move a slider to run it.")
     method.button("Go to the lab").click()
     expect(lab.lab).to_be_in_viewport()
     lab.type("L", 10.25)
@@ -132,8 +131,66 @@ def test_edits_pins_errors_and_stop(fresh_page):
     lab.run(lab.source.replace("K=2,", "K=32,").replace("Range(2, 16)", "Range(2, 64)"))
     assert lab.lab.get_by_label("K, exact value").input_value() == "32" and lab.output.text_content() == ""
     reload(page)
-    expect(lab.state).to_have_text("The code has changed: move a slider, or press Run.")
+    expect(lab.state).to_have_text("The code has changed: move a slider to run it.")
     assert "Range(2, 64)" in lab.source and page.problems == []
+
+
+@pytest.mark.parametrize("width", [1300, 360])
+def test_links_land_on_the_picture_and_on_the_function(visitor, width):
+    with visitor.page("book/today/secure-aggregation.html#lab-make-the-sum-wrap-around", width) as page:
+        lab = PageLab(page)
+        expect(lab.lab.get_by_role("slider").first).to_be_in_viewport(ratio=1)
+        expect(lab.lab.locator("svg")).to_be_in_viewport(ratio=0.9)
+        assert not lab.element.locator(".cell_input").is_visible()
+        page.locator("p:has-text('Change the code') a").click()
+        expect(page.locator(".cm-line", has_text="def add_masks")).to_be_in_viewport()
+
+
+def test_a_lab_names_an_edit_after_a_reload_and_restoring_keeps_the_readers_version(fresh_page):
+    lab, method = PageLab(fresh_page), Cell(fresh_page, 0)
+    notice = lab.lab.locator(".dq-lab-edit:visible")
+    assert notice.count() == 0
+    mine = method.source.replace("code + 0.5", "code + 0 * 17").strip()
+    method.fill(mine)
+    reload(fresh_page)
+    lab.button("Defaults").click()
+    lab.wait_for("factor per step: 1.000")
+    expect(notice).to_contain_text("Runs with your edit of quantize.")
+    lab.button("Restore the book's code").click()
+    lab.wait_for("factor per step: 0.818")
+    lab.button("Use it again").click()
+    lab.wait_for("factor per step: 1.000")
+    lab.button("Restore the book's code").click()
+    reload(fresh_page)
+    assert notice.count() == 0
+    method.button("Restore it").click()
+    lab.button("quantize").click()
+    expect(method.element.locator(".cm-focused")).to_be_in_viewport()
+    assert method.source == mine and fresh_page.problems == []
+
+
+def test_the_change_of_question_3_is_applied_and_undone_beside_the_readers_edits(fresh_page):
+    lab, method = PageLab(fresh_page), Cell(fresh_page, 0)
+    mine = f"{method.source}# my note"
+    method.fill(mine)
+    task = fresh_page.locator(".dq-lab-task")
+    assert task.locator("del, ins").all_text_contents() == ["(code + 0.5)", "(code + 0.0)"]
+    task.get_by_role("button", name="Apply the change").click()
+    lab.wait_for("factor per step: 1.000")
+    expect(lab.lab.locator("svg")).to_be_in_viewport()
+    lab.button("Undo the change").click()
+    lab.wait_for("factor per step: 0.818")
+    assert method.source == mine
+
+    method.fill(mine.replace("(code + 0.5)", "(code + sum(0 for _ in iter(int, 1)))"))  # it never ends
+    lab.type("D", 1.0)
+    expect(lab.state).to_have_text("Running…")
+    lab.button("Apply the change").click()
+    lab.wait_for("factor per step: 1.000")
+    expect(method.element.locator(".dq-run-offer")).to_contain_text("iter(int, 1)")
+    reload(fresh_page)
+    task.get_by_role("button", name="Undo the change").click()
+    assert lab.lab.locator(".dq-lab-edit:visible").count() == 0 and fresh_page.problems == []
 
 
 def test_a_lab_in_the_reader_s_own_cell_shows_text_as_text(fresh_page):
@@ -163,6 +220,13 @@ def test_every_lab_prints_in_the_page_what_it_prints_here(visitor, path):
         lab.button("Pin").click()
         lab.wait_for("In grey")
         assert compare_texts(first["notes"]["printed"], lab.notes.locator(".dq-lab-printed").text_content()) == []
+        change = json.loads(page.locator(".dq-lab-task").get_attribute("data-change"))
+        (changed,) = compute_frames(path, [{}], change)
+        page.locator(".dq-lab-task button").click()
+        page.locator(".dq-lab:not(.dq-lab-outdated) .dq-lab-edited").wait_for()
+        assert compare_texts(changed["notes"]["printed"], lab.notes.locator(".dq-lab-printed").text_content()) == []
+        target = page.locator("p:has-text('Change the code') a").first.get_attribute("href")
+        assert change[1] in page.locator(f"{target}.cell_input pre").text_content()
         assert page.problems == []
 
 

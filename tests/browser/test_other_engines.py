@@ -1,4 +1,4 @@
-"""A lab and Stop in Firefox and in WebKit, Safari's engine, through their WebDrivers; in WebKit also a row of choices.
+"""A lab, the library and Stop in Firefox and in WebKit, Safari's engine; in WebKit also a row of choices.
 
 They need ``geckodriver`` with Firefox, and ``WebKitWebDriver`` with ``xvfb-run``.
 """
@@ -21,6 +21,7 @@ from .jupyter import free_port
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive, pytest.mark.usefixtures("with_pyodide")]
 SECONDS = 180
 NOTES = "document.querySelector('.dq-lab-notes').textContent"
+LOOP = "import numpy as np\nwhile np.linalg.norm(np.ones(4)):\n    pass"
 FIREFOX = {"moz:firefoxOptions": {"args": ["-headless"], "prefs": {"network.proxy.type": 0}}}
 ENGINES = {
     "Firefox": (["geckodriver", "--host=127.0.0.1"], FIREFOX),
@@ -87,12 +88,11 @@ def driver(request, tmp_path):
             process.terminate()
 
 
-def test_the_picture_follows_a_drag_and_stop_ends_a_loop(driver):
+def test_the_picture_follows_a_drag_the_library_runs_and_stop_ends_a_loop(driver):
     driver.evaluate("MathJax.startup.promise.then(() => true)")
     driver.evaluate(
         "(window.slider = document.querySelector('.dq-lab [type=range]')).scrollIntoView({block: 'center', behavior: 'instant'})"
     )
-    driver.wait(lambda: driver.evaluate("!!document.querySelector('.tag_lab .cm-editor')"))
     x, y = map(
         round,
         driver.evaluate("(box => [box.x + box.width / 2, box.y + box.height / 2])(slider.getBoundingClientRect())"),
@@ -105,7 +105,15 @@ def test_the_picture_follows_a_drag_and_stop_ends_a_loop(driver):
     driver.use_mouse({"type": "pointerUp", "button": 0})
     assert L > 15 and driver.evaluate("document.querySelectorAll('.dq-lab-stage path').length") > 4
 
-    driver.evaluate("dqRunnable.session.run(['while True: pass'], kind => (window.last = kind))")
+    driver.evaluate("document.querySelector('.dq-lab-task button').click()")
+    driver.wait(lambda: "factor per step: 1.000" in driver.evaluate(NOTES))
+
+    driver.evaluate("document.querySelector('.tag_library .dq-run-primary').click()")
+    driver.wait(lambda: driver.evaluate("document.querySelector('.tag_library .dq-run-primary').textContent") == "Run")
+    stored = driver.evaluate("document.querySelector('.tag_library .cell_output pre').textContent")
+    assert driver.evaluate("document.querySelector('.tag_library .dq-run-output').textContent") == stored
+
+    driver.evaluate(f"dqRunnable.session.run([{LOOP!r}], kind => (window.last = kind))")
     driver.wait(lambda: driver.evaluate("window.last === 'started'"))
     running = driver.measure_load()
     driver.evaluate("dqRunnable.session.stop()")

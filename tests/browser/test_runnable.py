@@ -81,8 +81,14 @@ def test_a_traceback_has_only_the_readers_lines(page):
     assert output.startswith("before\nTraceback") and output.endswith("LinAlgError: Singular matrix\n")
     assert output.count("File ") == 1 and "line 3" in output and "np.linalg.inv(np.zeros((2, 2)))" in output
     assert "SyntaxError" in cell.run("def broken(:")
-    assert "only NumPy and the standard library" in cell.run("import matplotlib")
+    assert "only NumPy, dqlab and the standard library" in cell.run("import matplotlib")
     assert "RecursionError" in cell.run("def f():\n    f()\nf()")
+
+
+def test_imported_modules_come_as_bytecode_and_warnings_still_name_their_place(page):
+    output = Cell(page, 0).run("import json, numpy as np\nprint(json.__file__, np.random.__file__)\nnp.mean([])")
+    assert output.count("__init__.pyc") == 2
+    assert re.search(r"numpy/\S+\.py:\d+: RuntimeWarning: Mean of empty slice", output)
 
 
 def test_a_failure_in_an_earlier_cell_leads_to_that_cell(page):
@@ -258,7 +264,7 @@ def test_a_page_opened_from_a_file_has_hints_and_no_buttons(visitor):
         hints = page.locator(".dq-run-hint").all_text_contents()
         exercises = len(list_exercises(NOTEBOOK))
         assert page.locator(".tag_exercise > .dq-run-hint").count() == exercises
-        assert len(hints) == exercises + 2  # also at the first example, and at the lab
+        assert len(hints) == exercises + 3  # also at the first example, the lab and the library cell
         assert all("make serve" in hint for hint in hints)
         assert page.problems == []
 
@@ -276,7 +282,7 @@ def test_the_editor_has_16_pixels_on_a_phone_so_that_iphones_do_not_zoom(visitor
 def test_a_page_holds_the_code_of_its_notebook_and_its_slides_have_no_buttons(path):
     file = book.HTML / path.relative_to(ROOT).with_suffix(".html")
     page = BeautifulSoup(file.read_text(encoding="utf8"), "html.parser")
-    for tag in ("from-scratch", "exercise", "exercise-test"):
+    for tag in ("from-scratch", "exercise", "exercise-test", "lab", "in-page"):
         shown = [code.text.strip() for code in page.select(f".cell.tag_{tag} .cell_input pre")]
         assert shown == [cell["source"].strip() for cell in read_cells(path) if tag in cell["tags"]]
     scripted = [other for other in book.HTML.rglob(f"{path.stem}*.html") if b"runnable/cells.js" in other.read_bytes()]

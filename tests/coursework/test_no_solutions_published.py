@@ -6,6 +6,7 @@ import shutil
 import zipfile
 
 import nbformat
+import pyodide_files
 import pytest
 
 from dqlab.grading import assignments
@@ -48,7 +49,15 @@ def test_the_built_book_has_no_exam():
 def test_the_built_book_shows_no_solution(known):
     assert (HTML / "index.html").is_file(), "build the book first: make book"
     # Pyodide's files are pinned by digest, and Python's own library shares names such as FORMAT_RAW with a solution.
-    assert [hit for hit in leaks.hits(HTML, known) if not hit[0].startswith("_static/python/")] == []
+    pinned = tuple(f"{pyodide_files.FOLDER}/{name}" for name in [*pyodide_files.PYODIDE_MEMBERS, "numpy.whl"])
+    assert [hit for hit in leaks.hits(HTML, known) if not hit[0].startswith(pinned)] == []
+
+
+def test_a_solution_in_the_librarys_archive_is_seen(planted, tmp_path):
+    (tmp_path / "site").mkdir()
+    (tmp_path / "stray.py").write_text("zebra_product = 2")
+    pyodide_files.write_archive(tmp_path / "site" / "library.zip", {"dqlab/stray.py": tmp_path / "stray.py"})
+    assert leaks.hits(tmp_path / "site", planted[1]) == [("library.zip!dqlab/stray.py", "zebra_product")]
 
 
 def test_every_master_has_something_to_hide(known):

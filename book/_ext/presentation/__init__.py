@@ -1,4 +1,4 @@
-"""How a page presents a chapter: folded code and notes, numbered captions, and results that wait for a prediction.
+"""How a page presents a chapter: folded code and notes, numbered captions, labs, and results that wait for a prediction.
 
 All rewrite the resolved document tree, before myst-nb folds cells in its own way. Every cell stays a direct child of
 its section, where the slides look for it. `_static/cells.css` has the styles; nothing here needs JavaScript.
@@ -12,7 +12,7 @@ from myst_nb.sphinx_ import HideInputCells
 from sphinx.application import Sphinx
 from sphinx.transforms.post_transforms import SphinxPostTransform
 
-from . import captions, folds, predictions, sections
+from . import captions, folds, labs, library, predictions, sections
 from .cells import is_cell
 
 
@@ -25,6 +25,8 @@ class PresentCells(SphinxPostTransform):
         captions.number_outputs(list(self.document.findall(is_cell)), chapter)
         folds.fold_cells(list(self.document.findall(is_cell)))
         predictions.veil_results(list(self.document.findall(is_cell)))  # listed again: folding has joined cells
+        library.link_notebook(list(self.document.findall(is_cell)), self.env.docname)
+        labs.present_labs(list(self.document.findall(is_cell)))
         if chapter:
             headed = sections.list_sections(self.document)
             sections.mark_second_readings(headed)

@@ -1,23 +1,19 @@
-// Give the cells tagged from-scratch, lab and exercise an editor, and the buttons Run and Reset.
+// A runnable cell: its editor, its output, and the buttons Run and Reset.
 (() => {
   "use strict";
 
-  const { Editor, Lab, Output, chapters, create, createButton, session, work } = dqRunnable;
+  const { Editor, Lab, Output, create, createButton, session, watchEdits, work } = dqRunnable;
   const KEYS = "Ctrl+Enter runs. Ctrl+/ comments. Esc, then Tab, leaves.";
   const NOT_SAVED = "This browser does not save your edits: copy them before you leave.";
   const NOT_KEPT = "This browser could not save the replaced code. Ctrl+Z in the editor brings it back.";
   const NO_EDITOR = "The editor could not be loaded. Reload the page to try again.";
-  const FROM_FILE = "To edit and run this code here, open the book through a web server: ";
-  const OUTDATED = "The code has changed: move a slider, or press Run.";
+  const OUTDATED = "The code has changed: move a slider to run it.";
   const QUIET_MILLISECONDS = 400; // a move that is faster shows no "Running…", which would flicker
   const OFFERS = {
     book: ["The book has changed since you edited this code. Your version was:", "Use my version"],
     file: ["The file that you loaded has another version of this code:", "Use that version"],
     replaced: ["Your earlier version of this code:", "Restore it"],
   };
-  const OWN_CELL = `<p><strong>Your own code.</strong> It can use the functions of this chapter's examples, as you have edited them.
-    It cannot call your answer to an exercise, even a solved one: copy that function here.</p>
-    <div class="cell docutils container"><div class="cell_input docutils container"><div class="highlight"><pre></pre></div></div></div>`;
   const findCode = element => element.querySelector(".cell_input pre");
 
   class Cell {
@@ -31,9 +27,11 @@
       for (const cell of earlier) cell.later.push(this);
       this.isQuiet = false; // the run is for a move of the lab, which shows its state itself
       this.hasFrame = false;
+      this.isSlow = false; // the run has said "Running…"
       this.timer = null;
       this.hasMoved = false; // since the run began
       this.lab = null;
+      this.showEdits = null; // in the lab
       this.wayBack = null;
       this.isRunning = false;
       this.isSaved = true;
@@ -67,8 +65,31 @@
 
     addLab(stored) {
       this.lab = new Lab(stored, { onMove: () => this.move(), onStop: () => this.isRunning && session.stop() });
-      this.element.append(this.lab.element);
+      if (stored) {
+        this.element.prepend(this.output.element, this.lab.element); // errors and offers stay outside the folded code
+        this.element.append(this.offers);
+      } else {
+        this.element.append(this.lab.element);
+      }
+      const used = stored ? [...this.earlier, this] : this.earlier;
+      this.showEdits = watchEdits(this.lab, used, edit => this.redrawAfter(edit));
+      this.showEdits();
       for (const cell of stored ? this.earlier : []) cell.addWayBack(this.lab);
+    }
+
+    // The code that is replaced may be in an endless loop.
+    redrawAfter(edit) {
+      if (this.isRunning && this.isSlow) session.stop();
+      edit();
+      this.move();
+    }
+
+    reveal() {
+      const code = this.element.querySelector(".cell_input");
+      code.closest("details")?.setAttribute("open", "");
+      if (!code.offsetParent) location.hash = code.id ||= `code-${this.id}`; // a link lifts the veil of a prediction
+      code.scrollIntoView({ block: "center" });
+      this.editor.focus();
     }
 
     // The lab is many screens below the code that its questions ask to change.
@@ -80,7 +101,8 @@
     // The labs that use this cell no longer show its code.
     outdateLabs() {
       if (this.wayBack) this.wayBack.hidden = false;
-      for (const { lab, isRunning } of [this, ...this.later]) {
+      for (const { lab, isRunning, showEdits } of [this, ...this.later]) {
+        showEdits?.();
         lab?.markOutdated();
         if (!isRunning) lab?.showState(OUTDATED, false);
       }
@@ -94,6 +116,7 @@
       this.seen.add(work.hash(edit.source));
       if (edit.source === this.editor.value) return;
       this.editor.value = edit.source;
+      this.beforeReset = null;
       this.outdateLabs();
       this.showState(this.editor.isEdited ? "Your edit is restored." : "");
     }
@@ -134,6 +157,12 @@
       return this.isSaved;
     }
 
+    // Change the code as if the reader had typed.
+    edit(source) {
+      this.editor.value = source;
+      this.noteEdit();
+    }
+
     // Put other code into the editor, and keep the reader's as an offer. Returns whether both were saved.
     replace(source) {
       const replaced = { page: work.page, base: this.base, source: this.editor.value, cell: this.id, from: "replaced" };
@@ -151,6 +180,7 @@
       const discarded = this.editor.isEdited ? this.editor.value : null;
       const isSaved = this.replace(this.beforeReset ?? this.editor.original);
       this.beforeReset = discarded;
+      this.outdateLabs();
       this.output.clear();
       this.element.classList.remove("dq-has-run");
       this.showState(isSaved ? "" : this.status.textContent);
@@ -175,14 +205,19 @@
       this.isQuiet = isMove;
       this.hasMoved = false;
       this.hasFrame = false;
+      this.isSlow = false;
       if (!isMove) this.output.clear();
       this.element.classList.add("dq-has-run");
       session.run([...sources, this.editor.value], (kind, text) => this.handleEvent(kind, text), exercise, this.lab?.writeRequest(isMove));
     }
 
     noteStart() {
-      if (this.isQuiet) this.timer = setTimeout(() => this.showProgress("Running…"), QUIET_MILLISECONDS);
-      else this.showProgress("Running…");
+      const showRunning = () => {
+        this.isSlow = true;
+        this.showProgress("Running…");
+      };
+      if (this.isQuiet) this.timer = setTimeout(showRunning, QUIET_MILLISECONDS);
+      else showRunning();
     }
 
     showProgress(status) {
@@ -207,7 +242,7 @@
       if (kind !== "stdout" && kind !== "stderr") this.output.flush();
       switch (kind) {
         case "loading":
-          return this.showProgress("Loading Python…");
+          return this.showProgress(`Loading ${text}…`);
         case "started":
           return this.noteStart();
         case "rerun":
@@ -266,10 +301,7 @@
     explainFailure(index) {
       const culprit = this.earlier[index];
       if (!culprit) return;
-      const link = createButton("Go to that cell", () => {
-        culprit.element.scrollIntoView({ block: "center" });
-        culprit.editor.focus();
-      });
+      const link = createButton("Go to that cell", () => culprit.reveal());
       this.output.addNote("This cell was not run, because an earlier cell that it builds on failed. ", link);
     }
 
@@ -301,90 +333,5 @@
     }
   }
 
-  // The cell that an edit of an older version most likely belongs to, by the words that they share.
-  function findClosest(source, cells) {
-    const listWords = text => new Set(text.match(/\w+/g));
-    const words = listWords(source);
-    const similarities = cells.map(cell => {
-      const other = listWords(cell.editor.original);
-      const shared = [...other].filter(word => words.has(word)).length;
-      return shared / (words.size + other.size - shared || 1);
-    });
-    return cells[similarities.indexOf(Math.max(...similarities))];
-  }
-
-  // Whether a stored version is for this page. Work follows a cell that has moved to another chapter.
-  function belongsHere(id, page) {
-    const home = Object.keys(chapters).find(name => Object.values(chapters[name]).flat().includes(id));
-    return (home ?? page) === work.page;
-  }
-
-  // An edit becomes an offer if the book has changed or removed its cell.
-  function retireOldEdits(cells) {
-    for (const [id, edit] of work.list("edit")) {
-      const isCurrent = cells.some(cell => cell.id === id && cell.base === edit.base);
-      if (belongsHere(id, edit.page) && !isCurrent && work.offer({ ...edit, cell: id })) work.save("edit", id, null);
-    }
-  }
-
-  // An offer from release 0.4, which has no id, or one that another edition has retired, is the edit of the cell
-  // with its hash, if that has no other.
-  function adoptOffers(cells) {
-    for (const [name, { page, base, source, cell: id, from }] of work.list("offer")) {
-      if (from !== "book" || page !== work.page) continue;
-      const edits = work.list("edit");
-      const cell = cells.find(cell => (!id || cell.id === id) && cell.base === base && !edits.has(cell.id));
-      if (cell && work.save("edit", cell.id, { page, base, source })) work.save("offer", name, null);
-    }
-  }
-
-  // Only when a page or a file loads: an edit that arrives from another tab may belong to a newer edition.
-  function reconcileWork(cells) {
-    retireOldEdits(cells);
-    adoptOffers(cells);
-  }
-
-  function showWork(cells) {
-    const edits = work.list("edit");
-    const solved = work.list("solved");
-    for (const cell of cells) {
-      cell.restore(edits.get(cell.id), solved.has(cell.id));
-      cell.offers.replaceChildren();
-    }
-    for (const [name, offer] of work.list("offer")) {
-      if (!belongsHere(offer.cell, offer.page)) continue;
-      const cell = cells.find(cell => cell.id === offer.cell) ?? findClosest(offer.source, cells);
-      if (offer.source !== cell.editor.value && !cell.isEcho(offer)) cell.showOffer(name, offer);
-    }
-  }
-
-  // The empty cell ends the section with the exercises.
-  function addOwnCell(last) {
-    const own = Object.assign(create("div", "dq-own"), { id: "your-own-code", innerHTML: OWN_CELL });
-    (document.querySelector("section#exercises") ?? last.closest("section")).append(own);
-    return own.querySelector(".cell");
-  }
-
-  function activate(elements) {
-    const cells = [];
-    const addCell = (element, id) => cells.push(new Cell(element, id, cells.length, cells.filter(cell => cell.isExample)));
-    for (const element of elements) addCell(element, element.className.match(/\bdq-cell-(\S+)/)[1]);
-    addCell(addOwnCell(cells.at(-1).element), `own:${work.page}`);
-    addEventListener("dq-work-changed", () => showWork(cells));
-    addEventListener("dq-work-loaded", () => reconcileWork(cells));
-    reconcileWork(cells);
-    showWork(cells);
-  }
-
-  // Browsers start no worker for a page that was opened from a file.
-  function explainMissingButtons(element) {
-    const hint = create("p", "dq-run-hint", FROM_FILE);
-    hint.append(create("code", "", "make serve"), ".");
-    element.append(hint);
-  }
-
-  const elements = document.querySelectorAll(".bd-article .cell:is(.tag_from-scratch, .tag_lab, .tag_exercise)");
-  const needsHint = (element, index) => index === 0 || element.matches(".tag_lab, .tag_exercise");
-  if (location.protocol === "file:") [...elements].filter(needsHint).forEach(explainMissingButtons);
-  else activate(elements);
+  dqRunnable.Cell = Cell;
 })();

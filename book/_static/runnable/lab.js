@@ -98,7 +98,7 @@
     }
 
     focus() {
-      this.element.scrollIntoView({ block: "center" });
+      this.element.scrollIntoView({ block: "start" });
       this.dials[0]?.slider.focus({ preventScroll: true });
     }
 

@@ -32,7 +32,7 @@
     stop();
     listener = onEvent;
     if (!worker) {
-      onEvent("loading", "");
+      onEvent("loading", "Python");
       worker = startWorker();
     }
     worker.postMessage({ cells, exercise, lab, folder: new URL(dqRunnable.python, root).href });

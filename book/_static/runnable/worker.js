@@ -1,5 +1,9 @@
-// Load Pyodide and NumPy from the site, and run cells with page_runner.py. book/_ext/pyodide_files.py writes the files.
+// Load Pyodide, NumPy and dqlab from the site, and run cells with page_runner.py. book/_ext/pyodide_files.py writes the files.
+const REVALIDATE = { cache: "no-cache" }; // for files that change with the book, not with the folder's name
+const READS_PER_CALL = 64;
+let python = null;
 let runCells = null;
+let hasLibrary = false;
 
 function emit(kind, text = "") {
   postMessage({ kind, text });
@@ -23,22 +27,47 @@ function reportLoadFailure() {
   });
 }
 
+function unpack(archive) {
+  python.unpackArchive(archive, "zip", { extractDir: python.runPython("import site; site.getsitepackages()[0]") });
+}
+
+// Python reads this "buffer" regularly. WebKit notices that a worker was ended only in a call of its own runtime.
+function createInterruptBuffer() {
+  let reads = 0;
+  return {
+    get 0() {
+      reads = (reads + 1) % READS_PER_CALL;
+      return reads ? 0 : JSON.parse("0");
+    },
+    set 0(signal) {},
+  };
+}
+
 async function startPython(folder) {
   const { loadPyodide } = await import(`${folder}pyodide.mjs`);
-  const [python, ...archives] = await Promise.all([
+  const [loaded, ...archives] = await Promise.all([
     Promise.race([loadPyodide({ indexURL: folder }), reportLoadFailure()]),
     download(`${folder}numpy.whl`),
-    download(`${folder}helpers.zip`, { cache: "no-cache" }), // it changes with the book, not with the folder's name
+    download(`${folder}helpers.zip`, REVALIDATE),
   ]);
-  python.setInterruptBuffer(new Int32Array(1)); // Python then calls JavaScript regularly: WebKit ends a worker only there
-  const extractDir = python.runPython("import site; site.getsitepackages()[0]");
-  for (const archive of archives) python.unpackArchive(archive, "zip", { extractDir });
+  python = loaded;
+  python.setInterruptBuffer(createInterruptBuffer());
+  archives.forEach(unpack);
   return python.pyimport("page_runner").run_cells;
+}
+
+async function loadLibrary(folder) {
+  emit("loading", "dqlab");
+  unpack(await download(`${folder}library.zip`, REVALIDATE));
+  python.pyimport("importlib").invalidate_caches();
+  python.pyimport("without_numba").install();
+  hasLibrary = true;
 }
 
 onmessage = async ({ data: { cells, exercise, lab, folder } }) => {
   try {
     runCells ??= await startPython(folder);
+    if (!hasLibrary && cells.some(cell => /\bdqlab\b/.test(cell))) await loadLibrary(folder);
     emit("started");
     runCells(JSON.stringify(cells), emit, exercise, lab);
     emit("finished");

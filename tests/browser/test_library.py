@@ -1,0 +1,127 @@
+"""dqlab itself in the page: the chapters' library cells, and a reader's own code."""
+
+import pytest
+from bs4 import BeautifulSoup
+
+from tests.support.book import CHAPTERS, ROOT
+from tests.support.lessons import PYTHON_BLOCK, read_cells
+from tests.support.stored_outputs import compare_texts
+
+from .book import HTML
+from .cells import CHAPTER, Cell, reload, unveil
+
+pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("with_pyodide")]
+TAGS = {path: cell["tags"] for path in CHAPTERS for cell in read_cells(path) if "library" in cell["tags"]}
+IN_PAGE = [path for path, tags in TAGS.items() if "in-page" in tags]
+OWN_CLASSES = """from typing import NamedTuple
+import dqlab as dq
+
+SIZE = 0.5
+
+@dq.quantizer
+class Signs(NamedTuple):
+    dim: int
+    def encode(self, u, scale, rng, shared):
+        return (u > 0).astype(int)
+    def decode(self, codes, scale, shared):
+        return SIZE * (2.0 * codes - 1)
+    def alphabet(self):
+        return 2
+
+@dq.method
+class Descent(NamedTuple):
+    stepsize: float
+    def first(self, problem, x0):
+        return (x0,)
+    def step(self, problem, t, state, wire):
+        (x,) = state
+        return (x - self.stepsize * dq.transmit(wire, t, dq.problems.gradient(problem, x)),)
+
+problem = dq.problems.LeastSquares.from_data(np.eye(2), np.array([10.0, -10.0]))
+run = dq.run(Descent(1.0), problem, Signs(2), steps=4, x0=np.zeros(2))
+print(run.final, run.bits[-1])"""
+IMPORT_ALL = """import importlib, pkgutil, dqlab
+missing = set()
+for module in pkgutil.walk_packages(dqlab.__path__, "dqlab."):
+    try:
+        if not module.name.endswith("__main__") and not module.name.startswith(("dqlab._jit", "dqlab.torch")):
+            importlib.import_module(module.name)
+    except ModuleNotFoundError as error:
+        missing.add(error.name.partition(".")[0])
+print(missing & {"numba", "llvmlite", "threadpoolctl", "dqlab"})"""
+
+
+def read_built_cell(path):
+    file = HTML / path.relative_to(ROOT).with_suffix(".html")
+    text = file.read_text(encoding="utf8")
+    start = text.rindex("<div", 0, text.index("tag_library"))
+    return file, BeautifulSoup(text[start : text.index("</section>", start)], "html.parser").div
+
+
+@pytest.fixture
+def page(visitor):
+    """One page for the tests that follow each other, so that the library is imported once."""
+    page = visitor.view(f"{CHAPTER}?library", 1300, "light")
+    unveil(page)
+    yield page
+    assert page.problems == []
+
+
+def test_the_library_loads_at_its_first_use_and_its_cell_ignores_the_examples(fresh_page):
+    cell = Cell(fresh_page, 0, "library")
+    assert "ZeroDivisionError" in Cell(fresh_page, 0).run("1 / 0")
+    assert not any("library.zip" in address for address in fresh_page.loaded)
+    assert cell.run() == cell.element.locator(".cell_output pre").text_content()
+    assert fresh_page.get_by_text("dqlab is not compiled").count() == 1
+    cell.fill("mine = 1")
+    reload(fresh_page)
+    assert cell.source == "mine = 1" and fresh_page.problems == []
+
+
+@pytest.mark.parametrize("path", IN_PAGE, ids=lambda path: path.stem)
+def test_a_library_cell_with_run_prints_its_stored_output(page, path):
+    _, built = read_built_cell(path)
+    assert any(name.startswith("dq-cell-") for name in built["class"]) and not built.select(".dq-needs-notebook")
+    printed = Cell(page, 0, "library").run(built.select_one(".cell_input pre").text)
+    assert compare_texts(built.select_one(".cell_output pre").text, printed) == []
+
+
+def test_the_readmes_example_runs_in_the_readers_own_cell(page):
+    readme = (ROOT / "README.md").read_text(encoding="utf8")
+    printed = Cell(page, 0, "own").run(PYTHON_BLOCK.search(readme)[1])
+    assert f"```text\n{printed}```" in readme
+
+
+def test_a_readers_quantizer_and_method_run_and_follow_each_edit(page):
+    own = Cell(page, 0, "own")
+    assert own.run(OWN_CLASSES) == "[ 2. -2.] 8\n"
+    assert own.run(OWN_CLASSES.replace("SIZE = 0.5", "SIZE = 1.5")) == "[ 6. -6.] 8\n"
+    assert own.run(OWN_CLASSES.replace("x - self", "x + self")) == "[-2.  2.] 8\n"
+    assert "in decode\n    return SIZES" in own.run(OWN_CLASSES.replace("return SIZE", "return SIZES"))
+
+
+@pytest.mark.parametrize(
+    ("call", "package"),
+    [("dq.networks.ring(4)", "networkx"), ("dq.compress(np.eye(128) - 1, bits=2)", "scipy")],
+)
+def test_a_missing_package_takes_one_line(page, call, package):
+    (line,) = Cell(page, 0, "own").run(f"import dqlab as dq\n{call}").splitlines()
+    assert line.startswith(f"Line 2 of this cell needs {package}.") and "notebook" in line
+
+
+def test_code_from_a_notebook_can_import_the_helpers_and_its_overflows_are_reported(page):
+    own = Cell(page, 0, "own")
+    output = own.run("from dqlab.lessons import plot\nplot([1, 2])\nnp.uint8(200) * np.uint8(2)")
+    assert own.output.get_by_role("img").count() == 1 and "overflow encountered" in output
+
+
+def test_the_stand_in_has_all_that_the_library_imports(page):
+    assert Cell(page, 0, "own").run(IMPORT_ALL) == "set()\n"
+
+
+def test_every_part_has_a_cell_with_run_and_the_other_cells_link_to_their_notebook():
+    assert {path.parent for path in IN_PAGE} == {path.parent for path in TAGS}
+    for path in TAGS.keys() - IN_PAGE:
+        file, built = read_built_cell(path)
+        notebook = file.parent / built.select_one(".dq-needs-notebook a[download]")["href"]
+        assert notebook.is_file() and notebook.name == path.name
