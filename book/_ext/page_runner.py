@@ -237,6 +237,8 @@ def format_error(error: BaseException, filenames: list[str]) -> str:
     if lines:
         lines.insert(0, "Traceback (most recent call last):\n")
     lines += traceback.format_exception_only(error)
+    if isinstance(error, NameError) and error.name == "dq":
+        lines.append("Begin this cell with: import dqlab as dq\n")
     if isinstance(error, EOFError):
         lines.append("This page cannot read input(). Write the value into the code.\n")
     return "".join(lines)

@@ -181,6 +181,8 @@ def test_the_change_of_question_3_is_applied_and_undone_beside_the_readers_edits
     lab.button("Undo the change").click()
     lab.wait_for("factor per step: 0.818")
     assert method.source == mine
+    lab.button("Go to question 3").click()
+    expect(task).to_be_in_viewport()
 
     method.fill(mine.replace("(code + 0.5)", "(code + sum(0 for _ in iter(int, 1)))"))  # it never ends
     lab.type("D", 1.0)

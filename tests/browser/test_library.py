@@ -94,6 +94,7 @@ def test_the_readmes_example_runs_in_the_readers_own_cell(page):
 
 def test_a_readers_quantizer_and_method_run_and_follow_each_edit(page):
     own = Cell(page, 0, "own")
+    assert "import dqlab as dq" in own.run("dq.run")
     assert own.run(OWN_CLASSES) == "[ 2. -2.] 8\n"
     assert own.run(OWN_CLASSES.replace("SIZE = 0.5", "SIZE = 1.5")) == "[ 6. -6.] 8\n"
     assert own.run(OWN_CLASSES.replace("x - self", "x + self")) == "[-2.  2.] 8\n"

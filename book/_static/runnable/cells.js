@@ -118,7 +118,7 @@
       this.editor.value = edit.source;
       this.beforeReset = null;
       this.outdateLabs();
-      this.showState(this.editor.isEdited ? "Your edit is restored." : "");
+      this.showState(this.editor.isEdited ? "This is your saved edit." : "");
     }
 
     showState(status) {

@@ -103,6 +103,11 @@
       lab.focus();
     });
     task.append(inQuestion.element);
+    const goBack = () => {
+      task.scrollIntoView({ block: "center" });
+      inQuestion.button.focus({ preventScroll: true });
+    };
+    inLab.element.append(createButton("Go to question 3", goBack));
     return [inLab, inQuestion];
   }
 
