@@ -36,7 +36,6 @@ def photograph(element: Locator) -> Image.Image:
 def use_lab(page: Page) -> Locator:
     """Pin the first run, and double the levels."""
     lab = cells.Cell(page, 0, "lab")
-    lab.editor.wait_for()
     lab.button("Pin").click()
     page.get_by_text("In grey:").wait_for(timeout=PATIENCE)
     box = lab.element.get_by_label("K, exact value", exact=True)
@@ -92,6 +91,9 @@ def main() -> None:
             cells.unveil(page)
             drawing = photograph(page.locator(".tag_drawing .cell_output").nth(DRAWING))
             save_side_by_side([drawing, photograph(use_lab(page))], OUT / "lesson.png")
+        with visitor.page("book/appendix/figures.html", width=WIDTH) as page:
+            on_ash331 = page.locator("#figure-3-of-lin-et-al .dq-picture").last
+            save_side_by_side([photograph(on_ash331)], OUT / "reproduction.png")
         with visitor.page(cells.CHAPTER.replace("book/", "slides/") + "?print-pdf") as page:
             page.wait_for_function("document.documentElement.dataset.ready")
             page.pdf(path=OUT / "slides.pdf", prefer_css_page_size=True, print_background=True)

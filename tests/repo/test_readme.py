@@ -17,7 +17,7 @@ INTRO = (ROOT / "book" / "intro.md").read_text(encoding="utf8")
 
 
 def read_row(table, *start):
-    with (ROOT / "book" / "appendix" / table).open(encoding="utf8") as file:
+    with (ROOT / "book" / "appendix" / table).open(encoding="utf-8-sig") as file:
         return next(row for row in csv.DictReader(file) if tuple(row.values())[: len(start)] == start)
 
 
@@ -77,9 +77,24 @@ def test_the_results_that_fail_are_those_of_the_errata():
 def test_the_counts_and_the_codecs_gains_are_the_books():
     assert f"{len(CHAPTERS)} lessons" in README
     page = (ROOT / "book" / "appendix" / "real-models.md").read_text(encoding="utf8")
-    lead, close = re.findall(r"[\d.]+ to [\d.]+ dB", README)
+    (lead,) = re.findall(r"[\d.]+ to [\d.]+ dB", README)
     assert f"leads it by {lead}" in page
-    assert f"only {close} behind" in page
+
+
+def test_the_table_of_the_papers_quotes_the_stored_results():
+    def read_both(text):
+        """Our value and the paper's, from "ours ± spread (theirs)"."""
+        return float(text.split()[0]), float(text.split()[-1].strip("()"))
+
+    ours, theirs = read_both(read_row("papers/lin-4.csv", "ash331, DQ-GD")["full speed"])
+    assert f"| {theirs:.2f} (theorem) | {ours:.2f} ± 0.2 |" in README
+    outputs = (ROOT / "book" / "_outputs" / "precision" / "simq-plus.json").read_text(encoding="utf8")
+    ours, theirs = re.search(r"d = 1024: (\S+) bits per coordinate \(bound (\S+)\)", outputs).groups()
+    assert f"| ≤ {theirs} | {ours} |" in README
+    ours, theirs = (read_row("papers/reisizadeh-5.csv", row)["over Q-DSGD"] for row in ("geometric mean", "paper"))
+    assert f"| {theirs} | {ours} |" in README
+    rda, cmd = (read_both(read_row("papers/xu-table-3.csv", f"Threshold {one}")["sparsity"]) for one in ("RDA", "CMD"))
+    assert f"| {rda[1]:.1f}, {cmd[1]:.1f} | {rda[0]:.1f}, {cmd[0]:.1f} (not reproduced) |" in README
 
 
 def test_the_card_is_drawn(tmp_path, monkeypatch):

@@ -89,7 +89,7 @@ def test_the_page_quotes_the_ratios_of_bytes():
 
 
 def test_the_readme_quotes_the_table():
-    for name in "exact", "Rounds 24", "SparseLoCo 24":
+    for name in "exact", "Rounds 24":
         assert f"{MUON.loss[name]:.2f} with {MUON.megabytes[name]:,.0f} MB" in README
 
 
@@ -116,7 +116,7 @@ def test_shared_moments_narrow_the_gap_on_data_split_by_class():
     assert f"{closed['Rounds, defaults']} to {closed['Rounds 4']} % for `Rounds`" in TEXT
     assert f"{closed['SparseLoCo 4']} % for SparseLoCo" in TEXT
     ratio = CLASSES.megabytes["PowerSGD"] / CLASSES.megabytes[ours]
-    assert all(f"with {ratio:.0f} times" in text for text in (TEXT, README))
+    assert f"with {ratio:.0f} times" in TEXT
 
 
 def test_the_guides_settings_are_the_best_rows():
