@@ -50,7 +50,9 @@ def list_runnable(path: Path) -> list[tuple[str, str]]:
     if path.suffix != ".ipynb":
         return []
     cells = json.loads(path.read_text(encoding="utf8"))["cells"]
-    return [(cell["id"], tag) for cell in cells for tag in cell["metadata"].get("tags", []) if tag in TAGS]
+    found = [(cell["id"], tag) for cell in cells for tag in cell["metadata"].get("tags", []) if tag in TAGS]
+    # The ids of library cells are unique only within their chapter.
+    return [(f"{path.stem}-{name}" if tag == "in-page" else name, tag) for name, tag in found]
 
 
 def mark_cells(app: Sphinx, doctree: nodes.document) -> None:

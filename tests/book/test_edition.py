@@ -77,7 +77,7 @@ def test_outputs_need_no_trust(edition):
 
 
 def test_questions_do_not_tell_their_answers(edition):
-    asking = [cell for cell in edition[1].cells if cell.cell_type == "code" and re.search(r"\bpredict\(", cell.source)]
+    asking = [cell for cell in edition[1].cells if cell.cell_type == "code" and re.search(r"\.predict\(", cell.source)]
     for cell in asking:
         assert cell.metadata["jupyter"]["source_hidden"]
         assert "Right." not in str(cell.outputs) and "dq-why" not in str(cell.outputs)

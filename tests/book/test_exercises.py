@@ -11,6 +11,7 @@ import symtable
 from pathlib import Path
 
 import pytest
+import runnable
 import yaml
 
 from tests.support.lessons import LESSONS, join_text, list_exercises, read_cells, run_bare
@@ -101,6 +102,5 @@ def test_an_exercise_that_asks_for_a_proof_has_a_folded_hint(path):
 
 def test_the_ids_of_runnable_cells_are_unique_in_the_book():
     """Readers' work is stored under them."""
-    cells = [cell for path in LESSONS for cell in read_cells(path)]
-    ids = [cell["id"] for cell in cells if {"from-scratch", "lab", "exercise", "in-page"} & set(cell["tags"])]
+    ids = [name for path in LESSONS for name, _ in runnable.list_runnable(path)]
     assert len(ids) == len(set(ids))

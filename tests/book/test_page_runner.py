@@ -20,7 +20,7 @@ def test_a_run_leaves_no_names_or_settings_to_the_next():
 
 def test_nothing_but_numpy_and_the_standard_library_can_be_imported():
     *refused, allowed = run_bare([["import scipy"], ["import dqlab"], ["import fractions, numpy.fft"]])
-    assert all("ModuleNotFoundError" in join_text(events, "error") for events in refused)
+    assert all("Line 1 of this cell needs" in join_text(events, "error") for events in refused)
     assert allowed == []
 
 

@@ -11,7 +11,7 @@ import pytest
 
 from dqlab.grading import assignments
 from dqlab.grading.handing_out import masters
-from dqlab.grading.public.leaks import EXAM
+from dqlab.grading.public.leaks import EXAM, collect_secrets, find_leaks
 from tests.conftest import ROOT
 from tests.support.tiny import tiny
 
@@ -51,6 +51,13 @@ def test_the_built_book_shows_no_solution(known):
     # Pyodide's files are pinned by digest, and Python's own library shares names such as FORMAT_RAW with a solution.
     pinned = tuple(f"{pyodide_files.FOLDER}/{name}" for name in [*pyodide_files.PYODIDE_MEMBERS, "numpy.whl"])
     assert [hit for hit in leaks.hits(HTML, known) if not hit[0].startswith(pinned)] == []
+
+
+def test_the_librarys_archive_has_no_solution(tmp_path):
+    """The search above takes the library's own text as public. The check of `make dist` does not."""
+    pyodide_files.write_archive(tmp_path / "library.zip", pyodide_files.library.list_library())
+    secrets = collect_secrets(map(masters.read, sorted((ROOT / "book" / "coursework" / "masters").glob("*.ipynb"))))
+    assert secrets and find_leaks({"library.zip": (tmp_path / "library.zip").read_bytes()}, secrets) == []
 
 
 def test_a_solution_in_the_librarys_archive_is_seen(planted, tmp_path):

@@ -47,8 +47,8 @@ def read_code(cell: nodes.Element) -> str:
 def point_at(link: nodes.reference, cell: nodes.Element, index: int) -> None:
     """The anchor is inside the cell, where it lifts the veil of a prediction."""
     (code,) = find_parts(cell, "source")
-    code["ids"] = [f"example-code-{index + 1}"]
-    link["refid"] = code["ids"][0]
+    link["refid"] += f"-cell-{index + 1}"  # `edition_text` finds the link by the label in front
+    code.append_attr_list("ids", [link["refid"]])
 
 
 def link_functions(section: nodes.Element, examples: list[nodes.Element]) -> None:
