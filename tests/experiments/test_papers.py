@@ -1,5 +1,6 @@
 """`make papers` as users type it, and the first steps of the stored runs."""
 
+import functools
 import os
 import signal
 import subprocess
@@ -86,7 +87,10 @@ def test_the_command_resumes_and_gives_the_stored_result(require, tmp_path):
     require("lin-3-ash331")
     out = tmp_path / "_build/papers"
     cells = out / "stores/lin-3-gaussian/cells"
-    with subprocess.Popen([*COMMAND, "lin-3"], cwd=tmp_path, stderr=subprocess.PIPE, text=True) as first:
+    heed = functools.partial(signal.signal, signal.SIGINT, signal.SIG_DFL)  # shells let background jobs ignore it
+    with subprocess.Popen(
+        [*COMMAND, "lin-3"], cwd=tmp_path, stderr=subprocess.PIPE, text=True, preexec_fn=heed
+    ) as first:
         while first.poll() is None and len(list(cells.glob("*.json"))) < 20:
             time.sleep(0.1)
         first.send_signal(signal.SIGINT)
