@@ -131,9 +131,7 @@ def test_one_worker_is_nq_gd_bit_for_bit():
         q, alone = dqq.UniformScalar(1000, N), problems.MeanOfProblems([f])
         one = dq.algorithms.nq_gd(f, q, steps=STEPS, record=("loss", "iterates"))
         same = dq.algorithms.nq_gd_workers(alone, q, steps=STEPS, record=("loss", "iterates"))
-        # The compiler may reorder the distance's sum, and two cached loops have been seen to differ in its last bit.
-        np.testing.assert_array_max_ulp(one.distance, same.distance, maxulp=2)
-        for record in ("iterates", "loss", "bits", "bits_down", "seconds"):
+        for record in ("iterates", "distance", "loss", "bits", "bits_down", "seconds"):
             assert np.array_equal(getattr(one, record), getattr(same, record)), record
         for record in ("inputs", "ranges", "outside"):
             assert np.array_equal(getattr(one, record), getattr(same, record)[:, 0]), record

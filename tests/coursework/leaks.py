@@ -28,8 +28,7 @@ class Secrets(NamedTuple):
 
 def public_text():
     """Everything that a reader may see anyhow: the library, chapters, pages, and what students get."""
-    for pattern in ("*.py", "*.meta.json"):  # stored results list modules by name, as some hidden tests do
-        yield from (path.read_text(encoding="utf8") for path in (ROOT / "dqlab").rglob(pattern))
+    yield from (path.read_text(encoding="utf8") for path in (ROOT / "dqlab").rglob("*.py"))
     for path in (ROOT / "book").rglob("*"):
         if "masters" in path.parts or path.suffix not in (".md", ".ipynb", ".yml", ".bib"):
             continue

@@ -2,6 +2,7 @@
 
 import html
 import json
+import re
 import shutil
 import zipfile
 
@@ -50,7 +51,10 @@ def test_the_built_book_shows_no_solution(known):
     assert (HTML / "index.html").is_file(), "build the book first: make book"
     # Pyodide's files are pinned by digest, and Python's own library shares names such as FORMAT_RAW with a solution.
     pinned = tuple(f"{pyodide_files.FOLDER}/{name}" for name in [*pyodide_files.PYODIDE_MEMBERS, "numpy.whl"])
-    assert [hit for hit in leaks.hits(HTML, known) if not hit[0].startswith(pinned)] == []
+    hits = [hit for hit in leaks.hits(HTML, known) if not hit[0].startswith(pinned)]
+    # The library's stored results list its modules by name, as some hidden tests do.
+    module_name = re.compile(r'library\.zip!\S+\.meta\.json .*: "dqlab[\w.]+",$')
+    assert [hit for hit in hits if not module_name.search(" ".join(hit))] == []
 
 
 def test_the_librarys_archive_has_no_solution(tmp_path):
