@@ -61,12 +61,13 @@ def load(name: str) -> Any:
     return _present[name]
 
 
-def save(name: str, result: Any, copied: bool, local_classes: Collection[type] = ()) -> None:
+def save(name: str, result: Any, copied: bool, local_classes: Collection[type] = (), reorders: bool = False) -> None:
     """Keep a kernel that has just been compiled; with `copied` its callers get its code, however long it is.
 
-    `local_classes` are those of its classes that cannot be imported.
+    `local_classes` are those of its classes that cannot be imported. A kernel that `reorders` sums is called by name
+    even if it is small: LLVM would choose an order for each copy, and that choice depends on what was cached before.
     """
-    by_name = not copied and features.use("linking") and is_large(result)
+    by_name = not copied and features.use("linking") and (reorders or is_large(result))
     if by_name:
         show_names(result)
     parts = [part.name for part in result.reload_init if isinstance(part, Part)]

@@ -21,7 +21,7 @@ from .key import Reach
 from .values import Description, name_of
 
 _SETTINGS = ("OPT", "BOUNDSCHECK", "DEBUGINFO_DEFAULT", "LOOP_VECTORIZE", "SLP_VECTORIZE", "USING_SVML")
-_FORMAT = "large kernels by name"  # part of the digest: files of another format are not read
+_FORMAT = "large and fastmath kernels by name"  # part of the digest: files of another format are not read
 _LONGEST_NAME = 100  # characters of a function's name in that of its file
 
 
@@ -68,7 +68,9 @@ class KernelCache:
         local_classes = [cls for cls in reach.classes if not is_importable(cls)]
         # A caller in numba's own cache loads what it calls by name without a `Reach`, and would miss local classes.
         copied = bool(local_classes or self._dispatcher.targetoptions.get("forceinline"))
-        _linking.save(names[0], result, copied, local_classes)
+        # A user's function with fastmath may be a scalar one, whose caller is vectorised only with a copy.
+        reorders = bool(self._dispatcher.targetoptions.get("fastmath")) and not reach.has_user_code
+        _linking.save(names[0], result, copied, local_classes, reorders)
 
     def flush(self) -> None:
         """Nothing to do: a kernel whose sources changed has another name."""
