@@ -27,6 +27,7 @@ FEATURES = {
         "kernels are compiled again in every process",
         (
             "dispatcher:_cache",
+            "dispatcher:_compiler.pipeline_class",
             "dispatcher:targetctx.refresh",
             "dispatcher:targetoptions",
             "library:codegen.magic_tuple",
