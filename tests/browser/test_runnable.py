@@ -184,6 +184,13 @@ def test_endless_loops_can_be_stopped(page):
     assert cell.run("6 * 7") == "42\n"
 
 
+def test_the_button_says_stop_before_python_answers(page):
+    cell = Cell(page, 0)
+    cell.run("6 * 7")
+    assert cell.button("Run").evaluate("button => (button.click(), button.textContent)") == "Stop"
+    assert cell.wait() == "42\n"
+
+
 def test_the_keyboard_indents_comments_undoes_runs_and_leaves(page):
     cell = Cell(page, 0)
     keyboard = page.keyboard

@@ -206,7 +206,10 @@
       this.hasMoved = false;
       this.hasFrame = false;
       this.isSlow = false;
-      if (!isMove) this.output.clear();
+      if (!isMove) {
+        this.output.clear();
+        this.showState(""); // a click now stops the run, and the worker may answer late
+      }
       this.element.classList.add("dq-has-run");
       session.run([...sources, this.editor.value], (kind, text) => this.handleEvent(kind, text), exercise, this.lab?.writeRequest(isMove));
     }
