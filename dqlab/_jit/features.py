@@ -1,7 +1,8 @@
 """The private names of numba that dqlab uses, grouped by the feature that needs them.
 
 Any release of numba may remove one. Code that uses such a name asks `use` first, and otherwise takes a slower route
-through numba's documented interface, with the same results. ``DQLAB_PUBLIC_NUMBA=1`` takes that route everywhere.
+through numba's documented interface, with the same results up to rounding.
+``DQLAB_PUBLIC_NUMBA=1`` takes that route everywhere.
 """
 
 import functools
@@ -168,6 +169,6 @@ def _warn_once() -> None:
     names = sorted({name.split(":")[1] for feature in lost for name in feature.names if _is_lost(name)})
     message = (
         f"numba {numba.__version__} has no {', '.join(names)}, so dqlab falls back to public features: "
-        f"{'; '.join(feature.cost for feature in lost)}. Results are the same."
+        f"{'; '.join(feature.cost for feature in lost)}. Results are the same, up to rounding."
     )
     warnings.warn_explicit(message, UserWarning, "dqlab", 0)  # no line of the caller's is to blame
