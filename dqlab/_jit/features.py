@@ -33,6 +33,7 @@ FEATURES = {
             "dispatcher:targetoptions",
             "library:codegen.magic_tuple",
             "library:has_dynamic_globals",
+            "numba.core:funcdesc.default_mangler",
             "numba.core.bytecode:FunctionIdentity._unique_ids",
             "numba.core.caching:NullCache.load_overload",
             "numba.core.caching:NullCache.save_overload",

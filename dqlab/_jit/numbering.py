@@ -4,11 +4,14 @@ numba tells functions of equal name and signature apart by a counter that starts
 could take one process's function for another's. Import this module only where the feature "cache" is available.
 """
 
+import contextlib
 import itertools
 import os
+from collections.abc import Iterator, Sequence
 from types import FunctionType
 from typing import Any
 
+from numba.core import funcdesc, types
 from numba.core.bytecode import FunctionIdentity
 from numba.core.compiler import Compiler
 
@@ -35,11 +38,34 @@ class NumberingCompiler(Compiler):
 
     def compile_extra(self, func: Any) -> Any:
         numbers: Any = itertools.count(LOWEST_NUMBER + int.from_bytes(os.urandom(8), "little"))
-        if func in _numbers:
-            numbers = itertools.chain([_numbers.pop(func)], numbers)
+        digest = _numbers.pop(func, None)
+        if digest is not None:
+            numbers = itertools.chain([digest], numbers)
         # numba holds its global compiler lock here, so no other thread's function sees this counter.
         original, FunctionIdentity._unique_ids = FunctionIdentity._unique_ids, numbers
         try:
-            return super().compile_extra(func)
+            with _shorten_symbol(digest):
+                return super().compile_extra(func)
         finally:
             FunctionIdentity._unique_ids = original
+
+
+@contextlib.contextmanager
+def _shorten_symbol(digest: int | None) -> Iterator[None]:
+    """Leave the options and argument types out of the symbol of the kernel with this digest, which covers them.
+
+    numba spells them differently in each process: a set of ``fastmath`` flags in hash order, and a record type as a
+    serial number. A cached caller would then crash on a callee that another process compiled.
+    """
+    original = funcdesc.default_mangler
+
+    def mangle(name: str, argtypes: Sequence[types.Type], **tags: object) -> str:
+        if digest is not None and tags.get("uid") == digest:
+            return original(name, (), uid=digest)
+        return original(name, argtypes, **tags)
+
+    funcdesc.default_mangler = mangle  # also for callees under numba.njit, which may call this kernel recursively
+    try:
+        yield
+    finally:
+        funcdesc.default_mangler = original

@@ -21,7 +21,7 @@ from .key import Reach
 from .values import Description, name_of
 
 _SETTINGS = ("OPT", "BOUNDSCHECK", "DEBUGINFO_DEFAULT", "LOOP_VECTORIZE", "SLP_VECTORIZE", "USING_SVML")
-_FORMAT = "large and fastmath kernels by name"  # part of the digest: files of another format are not read
+_FORMAT = "symbols of name and digest"  # part of the digest: files of another format are not read
 _LONGEST_NAME = 100  # characters of a function's name in that of its file
 
 
