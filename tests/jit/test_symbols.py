@@ -32,10 +32,28 @@ points = np.array([(1.0,), (2.0,)], dtype=[("x", float)])
 print(inner(points), outer(points), sum(outer.stats.cache_hits.values()))
 """
 
+GENERATOR = """
+import dqlab as dq
 
-def run_script(folder, earlier_types=0, **variables):
+@dq.jit
+def count(n):
+    for i in range(n):
+        yield i
+
+@dq.jit
+def add(n):
+    total = {start}
+    for i in count(n):
+        total += i
+    return total
+
+print(add(4), sum(add.stats.cache_hits.values()))
+"""
+
+
+def run_script(folder, code=SCRIPT, earlier_types=0, **variables):
     script = folder / "script.py"
-    script.write_text(SCRIPT)
+    script.write_text(code)
     environment = os.environ | {"PYTHONPATH": str(ROOT), "NUMBA_CACHE_DIR": str(folder), "PYTHONHASHSEED": "0"}
     command = [sys.executable, script, str(earlier_types)]
     done = subprocess.run(command, env=environment | variables, capture_output=True, text=True)
@@ -54,6 +72,11 @@ def test_a_caller_finds_a_callee_that_another_process_compiled(tmp_path, differe
     callee.unlink()
     assert run_script(tmp_path, **difference) == ["3.0", "6.0", "1"]
     assert callee.exists()
+
+
+def test_the_caller_of_a_generator_can_be_edited_and_restored(tmp_path):
+    printed = [run_script(tmp_path, GENERATOR.format(start=start)) for start in (0, 10, 0)]
+    assert printed == [["6", "0"], ["16", "0"], ["6", "1"]]
 
 
 @pytest.mark.parametrize(

@@ -63,6 +63,8 @@ class KernelCache:
         names, reach = self._list_names(sig, result.library.codegen)
         if not names or result.lifted or result.library.has_dynamic_globals or self._returns_local_class(result):
             return
+        if isinstance(result.signature.return_type, numba.types.Generator):
+            return  # numba cannot compile a new caller of a generator that it has loaded
         if reach.parallel:  # before 0.63 numba starts no threads when it loads a caller, which then crashes
             result = result._replace(reload_init=[*result.reload_init, numba.get_num_threads])
         local_classes = [cls for cls in reach.classes if not is_importable(cls)]
