@@ -14,14 +14,12 @@ from nbformat import NotebookNode
 import dqlab
 from dqlab._book import outputs
 from dqlab._book.notebook import Json
-from dqlab.data.docstrings import _digest as digest_corpus
 
 ROOT = Path(__file__).resolve().parents[2]
 PACKAGES = ("numpy", "numba", "scipy")
 NEEDS_DATA = "needs-data-"  # a tag, followed by the name of a data set that has to be downloaded
 TIMED = "timed"  # the tag of a cell that shows measured seconds
 KEPT = "keep_output"  # the tag of a cell whose outputs also stay in the chapter itself, where a diff shows them
-LOADS_CORPUS = "loads-docstrings"  # the tag of a cell whose data depend on the versions of the installed packages
 SHEET = re.compile(r'<style data-sheet="[\w.-]+">.*?</style>', re.DOTALL)
 
 
@@ -121,8 +119,6 @@ def save(path: Path, executed: NotebookNode, folder: str) -> None:
     for cell in cells:
         code = outputs.digest_code(cell)
         content["cells"].append({"code": code, "outputs": choose_outputs(path, cell, by_code.get(code), folder)})
-        if has_tag(cell, LOADS_CORPUS):
-            content["corpus"] = digest_corpus()
     if folder == outputs.STORED and drop_timings(content, cells) == drop_timings(stored, cells):
         content = stored
     file = locate(path, folder)

@@ -1,7 +1,7 @@
 """The papers' data sets by name: from a folder, from the cache, or from the network; and synthetic text.
 
 ``load(name)`` looks in the folder ``$DQLAB_DATA``, then in the user's cache, and downloads what is in neither. Every file is
-checked against its checksum, wherever it was found. Embedded sets come with a dependency and need no file.
+checked against its checksum, wherever it was found. Embedded sets come with dqlab or a dependency.
 ``DQLAB_OFFLINE=1`` in the environment forbids downloads: a missing file then raises `DataUnavailable`.
 ``read(path, target=...)`` reads your own file into the same kind of object.
 """

@@ -1,35 +1,31 @@
-"""The documentation strings of the installed scientific packages as a bag of words with two classes.
+"""The documentation strings of six scientific packages as a bag of words with two classes.
 
-Thousands of real texts that every machine with dqlab has: nothing is downloaded, and nothing is imported, because the strings
-are read from the source files. What the texts say depends on the installed versions, so the bag is cached under a digest of them.
+The word counts ship with dqlab, because the installed texts differ between versions of the packages and of Python.
+`docstrings.txt` credits the packages, and says how to make the counts again.
 """
 
 import ast
-import hashlib
 import importlib.util
-import os
 import re
 from collections import Counter
-from importlib.metadata import version
 from pathlib import Path
 
 import numpy as np
 
 from ..streams import stream
-from . import files
+from .files import DataUnavailable
 
 # Tables, models and pictures of data against the mathematics of arrays, functions and graphs: package -> label
 PACKAGES = {"pandas": 1.0, "sklearn": 1.0, "matplotlib": 1.0, "numpy": -1.0, "scipy": -1.0, "networkx": -1.0}
-DISTRIBUTIONS = {"sklearn": "scikit-learn"}
 WORD = re.compile(r"[a-z][a-z0-9_]+")
 GIVEAWAYS = {*PACKAGES, "scikit", "np", "pd", "plt", "mpl", "nx", "ax", "df"}  # names that would tell the label
 ELSEWHERE = {"tests", "externals", "_vendored", "_external", "_lib", "conftest.py"}  # not the package's documentation
 SHORTEST = 20  # words
-FORMAT = 1  # to be raised when the texts are processed in another way
+_COUNTS = Path(__file__).with_name("docstrings.npz")
 
 
 def docstrings():
-    """The bag of words, from the cache or computed in a few seconds.
+    """The bag of words, from the shipped counts.
 
     Returns
     -------
@@ -40,39 +36,35 @@ def docstrings():
     features : tuple of str
         The words, in alphabetical order.
     """
-    path = files.cache() / f"docstrings-{_digest()}.npz"
-    if not path.is_file():
-        X, y, words = bag(PACKAGES)
-        try:
-            _save(path, X, y, words)
-        except OSError:  # a cache that cannot be written costs time, not data
-            return X, y, words
-    return _read(path)
-
-
-def _digest():
-    versions = [f"{name} {version(DISTRIBUTIONS.get(name, name))}" for name in PACKAGES]
-    return hashlib.sha256("\n".join([*versions, str(FORMAT)]).encode()).hexdigest()[:16]
-
-
-def _save(path, X, y, words):
-    path.parent.mkdir(parents=True, exist_ok=True)
-    part = path.with_name(f"{path.stem}-{os.getpid()}.part")
-    with part.open("wb") as stream:
-        np.savez_compressed(stream, data=X.data, indices=X.indices, indptr=X.indptr, shape=X.shape, y=y, words=words)
-    part.replace(path)
-
-
-def _read(path):
+    if not _COUNTS.is_file():
+        raise DataUnavailable("docstrings is left out of the book's pages: load it in a notebook, with dqlab installed")
     from scipy.sparse import csr_matrix
 
-    with np.load(path) as found:
-        X = csr_matrix((found["data"], found["indices"], found["indptr"]), shape=tuple(found["shape"]))
-        return X, found["y"], tuple(found["words"].tolist())
+    with np.load(_COUNTS) as stored:
+        counts = csr_matrix((stored["counts"].astype(np.float64), stored["indices"], stored["indptr"]))
+        return weigh(counts), stored["labels"].astype(np.float64), tuple(stored["words"].astype(str).tolist())
+
+
+def _write_counts() -> None:
+    """Replace the shipped counts by those of the installed packages."""
+    counts, labels, words = _count_packages(PACKAGES)
+    np.savez_compressed(
+        _COUNTS,
+        counts=counts.data.astype(np.min_scalar_type(int(counts.max()))),
+        indices=counts.indices.astype(np.min_scalar_type(len(words))),
+        indptr=counts.indptr,
+        labels=labels.astype(np.int8),
+        words=np.array(words, dtype=bytes),
+    )
 
 
 def bag(packages):
-    """The weighted bag of words of the packages {name: label}, as (X, y, words)."""
+    """The weighted bag of words of the installed packages {name: label}, as (X, y, words)."""
+    counts, labels, words = _count_packages(packages)
+    return weigh(counts), labels, words
+
+
+def _count_packages(packages):
     seen, labels = {}, []
     for name, label in packages.items():
         for text in documents(Path(importlib.util.find_spec(name).origin).parent):
@@ -83,7 +75,7 @@ def bag(packages):
     order = stream(0, "docstrings").permutation(len(seen))
     texts = list(seen)
     X, words = _count([texts[i] for i in order])
-    return weigh(X), np.array(labels)[order], words
+    return X, np.array(labels)[order], words
 
 
 def documents(folder):

@@ -13,7 +13,7 @@ class Entry(NamedTuple):
     """A data set that can be loaded.
 
     `files` are in the order in which they are looked for, and the last one is downloaded; a set without files is made by
-    `embedded`. A number of the shape is None where it depends on the packages that are installed.
+    `embedded`. A number of the shape is None where it depends on the file that is found.
     """
 
     shape: tuple
@@ -205,14 +205,14 @@ def entries():
 def _embedded():
     efron = "B. Efron, T. Hastie, I. Johnstone and R. Tibshirani, Least Angle Regression, Annals of Statistics 32, 2004"
     diabetes = "scikit-learn (columns centred, each with sum of squares 1; y in its own units)"
-    texts = "documentation strings of the installed pandas, scikit-learn, matplotlib (+1), numpy, scipy, networkx (-1)"
+    texts = "documentation strings of pandas, scikit-learn, matplotlib (+1), numpy, scipy, networkx (-1)"
     return {
         "diabetes": Entry((442, 10), (), diabetes, efron, "BSD-3-Clause (scikit-learn)", readers.diabetes),
         "docstrings": Entry(
-            (None, None),
+            (8765, 31883),
             (),
             texts,
-            "the authors of the six packages",
+            "the authors of pandas 3.1.1, scikit-learn 1.9.1, Matplotlib 3.11.2, NumPy 2.4.6, SciPy 1.17.1 and NetworkX 3.6.1",
             "BSD-3-Clause (matplotlib: its own, like PSF's)",
             docstrings,
         ),

@@ -102,7 +102,7 @@ def names():
     Returns
     -------
     pandas.DataFrame
-        Index: the names. Columns: ``shape`` (None where it depends on the installed packages); ``where``, which is
+        Index: the names. Columns: ``shape`` (None where it depends on the file that is found); ``where``, which is
         "embedded", the path of the file, "to download", or "no address" for a set that is not here and cannot be
         downloaded; ``source``.
 

@@ -267,29 +267,18 @@ def test_a_bag_of_words_from_source_files(packages):
     assert np.allclose(rows[0, 3], left / np.linalg.norm(left), atol=1e-12)
 
 
-def test_texts_are_kept_by_version(home, packages, monkeypatch):
+def test_counts_that_are_made_again_load_as_their_bag(packages, tmp_path, monkeypatch):
     monkeypatch.setattr(docstrings, "PACKAGES", packages)
-    versions = dict.fromkeys(packages, "1.0")
-    monkeypatch.setattr(docstrings, "version", versions.get)
-    X, y, words = docstrings.docstrings()
-    (path,) = home[1].iterdir()
-    monkeypatch.setattr(docstrings, "bag", lambda _: pytest.fail("built again"))
-    found = data.load("docstrings")
-    assert (found.X != X).nnz == 0 and np.array_equal(found.y, y) and found.features == words and path.is_file()
-    versions["left_package"] = "1.1"
-    with pytest.raises(pytest.fail.Exception, match="built again"):
+    monkeypatch.setattr(docstrings, "_COUNTS", tmp_path / "counts.npz")
+    with pytest.raises(data.DataUnavailable, match="left out of the book's pages"):
         data.load("docstrings")
-
-
-def test_a_cache_that_cannot_be_written_costs_no_data(home, packages, monkeypatch):
-    monkeypatch.setattr(docstrings, "PACKAGES", packages)
-    monkeypatch.setattr(docstrings, "version", lambda _: "1.0")
-    home[1].write_text("a file where the folder should be")
-    assert data.load("docstrings").X.shape == (3, 4)
+    docstrings._write_counts()
+    loaded, *rest = docstrings.docstrings()
+    counted, *expected = docstrings.bag(packages)
+    np.testing.assert_equal([loaded.toarray(), *rest], [counted.toarray(), *expected])
 
 
 def test_docstrings_are_thousands_of_real_texts_with_labels_that_can_be_learnt():
-    """What the design asks of the embedded text; in the user's own cache, so that chapters find it there."""
     from sklearn.linear_model import LogisticRegression
 
     found = data.load("docstrings")
