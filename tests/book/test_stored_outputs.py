@@ -12,6 +12,7 @@ from dqlab._book.outputs import STORED, list_code_cells, map_outputs
 from tests.conftest import ROOT
 from tests.support.book import CHAPTERS
 from tests.support.stored_outputs import compare_outputs, compare_texts
+from tests.support.versions import AFFECT_OUTPUTS, read_lock
 
 
 def display(shown):
@@ -101,11 +102,21 @@ def test_the_words_of_a_figure_are_compared_but_not_its_svg():
     assert compare_outputs(show_line(1, "It rises."), show_line(1, "It falls."))
 
 
+def plant_versions(folder, **changed):
+    """Return a folder for PYTHONPATH, with which the packages report the locked versions, except the changed ones."""
+    versions = read_lock() | changed
+    for name in AFFECT_OUTPUTS:
+        record = folder / f"{name.replace('-', '_')}.dist-info"
+        record.mkdir(exist_ok=True)
+        (record / "METADATA").write_text(f"Name: {name}\nVersion: {versions[name]}\n")
+    return folder
+
+
 def test_nbval_catches_a_wrong_library_and_a_stale_key(checkout):
     """A short notebook without assertions stands in for the chapter, so only the stored outputs can fail it."""
     chapter = "book/differential/lattices.ipynb"
     freeze = f"make freeze ONLY={chapter}"
-    nbval = f"PYTHONPATH=$PWD .venv/bin/python -m pytest --nbval-lax --nbval-current-env {chapter}"
+    nbval = f'STRICT=1 PYTHONPATH="$PWD" .venv/bin/python -m pytest --nbval-lax --nbval-current-env {chapter}'
     code = {
         "setup": "from myst_nb import glue\nfrom dqlab.theory import lin\nprint('ready')",
         "printed": "print(f'{lin.dq_gd_linear_threshold(4.0):.2f} bits')",
@@ -125,7 +136,7 @@ def test_nbval_catches_a_wrong_library_and_a_stale_key(checkout):
         assert words in said
 
 
-def test_close_numbers_fail_only_a_strict_run(checkout):
+def test_close_numbers_and_outputs_of_other_versions_fail_only_a_strict_run(checkout, tmp_path):
     chapter = "book/differential/lattices.ipynb"
     code = {
         "setup": "import os\nplanted = 'PLANTED' in os.environ",
@@ -134,17 +145,25 @@ def test_close_numbers_fail_only_a_strict_run(checkout):
         "far": "print('117 122' if planted else '115 115')",
         "word": "print('diverges' if planted else 'converges')",
         "assertion": "assert not planted",
+        "exception": "ratio = 1 / (not planted)",
     }
     metadata = {"tags": ["keep_output", "nbval-check-output"]}  # an instructor's chapter may still have nbval's tag
     cells = [nbformat.v4.new_code_cell(code[name], id=name, metadata=metadata) for name in code]
     nbformat.write(nbformat.v4.new_notebook(cells=cells), checkout / chapter)
     checkout.run(f"make freeze ONLY={chapter}")
-    nbval = f"PLANTED=1 .venv/bin/pytest --nbval-lax {chapter}"
+    nbval = f'PLANTED=1 PYTHONPATH="{plant_versions(tmp_path)}" .venv/bin/pytest --nbval-lax {chapter}'
+    lenient = f"STRICT= .venv/bin/python -m tests.support.stages 'notebooks={nbval} -n 1'"
 
-    said = checkout.run(f"STRICT= .venv/bin/python -m tests.support.stages 'notebooks={nbval} -n 1'", status=1)
-    summary = said.split("== summary")[1]
-    assert re.findall(r"FAILED .*Cell (\d)", summary) == ["3", "4", "5"]
+    summary = checkout.run(lenient, status=1).split("== summary")[1]
+    assert re.findall(r"FAILED .*Cell (\d)", summary) == ["3", "4", "5", "6"]
     assert re.findall("CLOSE (.*)", summary) == [f"{chapter}, cell count: printed text: '115' is now '117'"]
+    assert "VERSIONS" not in summary
+
+    plant_versions(tmp_path, pandas="99.0")
+    summary = checkout.run(lenient, status=1).split("== summary")[1]
+    assert re.findall(r"FAILED .*Cell (\d)", summary) == ["5", "6"]
+    assert re.findall(r"CHANGED .*, cell (\w+)", summary) == ["far", "word"]
+    assert f"requirements.lock: pandas 99.0 (locked: {read_lock()['pandas']})\n" in summary
 
     said = checkout.run(f"STRICT=1 {nbval} -p no:xdist", status=1)  # conda's environment has no xdist
-    assert re.findall(r"FAILED .*Cell (\d)", said) == ["2", "3", "4", "5"]
+    assert re.findall(r"FAILED .*Cell (\d)", said) == ["2", "3", "4", "5", "6"]

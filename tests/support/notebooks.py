@@ -13,10 +13,12 @@ from tests import conftest
 
 from .going_back import check_going_back
 from .stored_outputs import TOLERANCE, compare_outputs, find_changed_cell
+from .versions import list_unlocked_versions
 
 MOST_FAULTS = 10  # shown per cell
 KERNEL_VARIABLES = pytest.StashKey[dict]()
 CLOSE = "CLOSE"  # among the user_properties of a cell whose numbers differ within the tolerance
+CHANGED = "CHANGED"  # the same for any other difference, with versions that are not the locked ones
 
 
 def pytest_configure(config):
@@ -72,17 +74,6 @@ def pytest_runtest_call(item):
     return result
 
 
-def has_same_data(item, stored):
-    """Whether a cell has run on the data from which its stored outputs were made."""
-    import frozen
-
-    so_far = list_code_cells(item.parent.nb)[: item.cell_num + 1]
-    uses_corpus = any(frozen.has_tag(cell, frozen.LOADS_CORPUS) for cell in so_far)
-    if uses_corpus and stored.get("corpus") != frozen.digest_corpus():
-        return False
-    return not frozen.list_missing_data(item.cell)
-
-
 def check_stored(item):
     """A stale key fails one cell only, since the stored outputs then say nothing about the others."""
     import frozen
@@ -94,14 +85,16 @@ def check_stored(item):
     faults = []
     if changed == item.cell_num:
         faults = ["the chapter's code has changed here since its outputs were stored"]
-    elif changed is None and has_same_data(item, stored):
+    elif changed is None and not frozen.list_missing_data(cell):
         fresh = frozen.clean_outputs(cell.outputs)
         differences = compare_outputs(stored["cells"][item.cell_num]["outputs"], fresh, cell.metadata.get("tags", []))
         is_strict = os.environ.get("STRICT", "") not in ("", "0")
-        faults = [one.change + one.context for one in differences if is_strict or not one.is_close]
+        if is_strict or not list_unlocked_versions():
+            faults = [one.change + one.context for one in differences if is_strict or not one.is_close]
         if differences and not faults:
-            changes = "; ".join(one.change for one in differences)
-            item.user_properties.append((CLOSE, f"{chapter}, cell {cell.id}: {changes}"))
+            verdict = CLOSE if all(one.is_close for one in differences) else CHANGED
+            changes = "; ".join(one.change for one in differences[:MOST_FAULTS])
+            item.user_properties.append((verdict, f"{chapter}, cell {cell.id}: {changes}"))
     if faults:
         first_line = cell.source.partition("\n")[0]
         repair = f"If the change is intended, check the chapter's text, and run: make freeze ONLY={chapter}"
@@ -110,9 +103,13 @@ def check_stored(item):
 
 def pytest_terminal_summary(terminalreporter):
     reports = terminalreporter.getreports("passed")
-    lines = sorted(line for report in reports for name, line in report.user_properties if name == CLOSE)
-    if lines:
-        terminalreporter.section(f"numbers within {TOLERANCE:.0%} of the stored ones")
-        terminalreporter.write_line("Processors round differently, so these fail only with STRICT=1.")
+    properties = [pair for report in reports for pair in report.user_properties]
+    lines = sorted(f"{verdict} {line}" for verdict, line in properties if verdict in (CLOSE, CHANGED))
+    if not lines:
+        return
+    terminalreporter.section("outputs that differ from the stored ones, and fail only with STRICT=1")
+    terminalreporter.write_line(f"Processors round differently: {CLOSE} marks numbers within {TOLERANCE:.0%}.")
+    if unlocked := list_unlocked_versions():
+        terminalreporter.write_line(f"VERSIONS differ from requirements.lock: {', '.join(unlocked)}")
     for line in lines:
-        terminalreporter.write_line(f"{CLOSE} {line}")
+        terminalreporter.write_line(line)

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 COUNT = re.compile(r"(\d+) (passed|failed|skipped|left|error)")
 PYTEST_SUMMARY = re.compile(r" in [\d.]+s\b")
+LISTED = ("CHANGED ", "CLOSE ", "VERSIONS ")  # the lines about outputs that differ without failing
 REPORTED_TEST = re.compile(r"(FAILED|ERROR|FLAKY) (\S+\.(?:py|ipynb)\b.*?)(?: - .*)?")
 
 
@@ -74,7 +75,7 @@ def report_outcomes(outcomes, seconds):
         reported |= find_reported(outcome.lines)
         for line in find_left(outcome):
             print(line)
-    for line in sorted({line for outcome in outcomes for line in outcome.lines if line.startswith("CLOSE ")}):
+    for line in sorted({line for outcome in outcomes for line in outcome.lines if line.startswith(LISTED)}):
         print(line)
     for test, verdict in reported.items():
         print(verdict, test)
