@@ -22,6 +22,7 @@ SKIP :=
 unexport PYTHONDONTWRITEBYTECODE
 
 COMMA := ,
+INSTALL := $(BIN)/python -m pip install --quiet --no-compile --disable-pip-version-check --constraint requirements.lock
 # What a command needs beyond the library is installed when it first runs: extras of pyproject.toml, versions of requirements.lock.
 BOOK  := $(VENV)/book.stamp
 GRADE := $(VENV)/grade.stamp
@@ -35,7 +36,7 @@ $(LAB):   WITHIN := $(BOOK) $(GRADE)
 $(TEST):  WITHIN := $(BOOK) $(GRADE) $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help book freeze test-quick test test-platform test-library test-tools test-site test-course test-essential test-all durations check coverage types contracts bounds kernels lint free-port serve site pdf zip dist lab papers bench assignments grade leaderboard public-copy clean
+.PHONY: help torch book freeze test-quick test test-platform test-library test-tools test-site test-course test-essential test-all durations check coverage types contracts bounds kernels lint free-port serve site pdf zip dist lab papers bench assignments grade leaderboard public-copy clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
@@ -48,7 +49,7 @@ $(BOOK) $(GRADE) $(LAB) $(TEST): requirements.lock pyproject.toml
 	@$(BIN)/python .ci/supported.py $(VENV)
 	@echo "Installing what make $(basename $(@F)) needs into $(VENV)"
 	@$(BIN)/python -c 'import pip' 2>/dev/null || $(BIN)/python -m ensurepip >/dev/null
-	@$(BIN)/python -m pip install --quiet --no-compile --disable-pip-version-check --constraint requirements.lock --editable ".[$(EXTRAS)]"
+	@$(INSTALL) --editable ".[$(EXTRAS)]"
 	@$(BIN)/python -W ignore -m compileall -qq -j 0 -x '$(LATER)' $(VENV)/lib dqlab || true
 	@touch $(WITHIN) $@
 
@@ -57,6 +58,11 @@ $(BOOK) $(LAB) $(TEST): $(BIN)/jupyter-book
 $(GRADE) $(LAB) $(TEST): $(BIN)/otter
 $(TEST): $(BIN)/pytest
 $(BIN)/jupyter-book $(BIN)/otter $(BIN)/pytest: ;
+
+# No stamp: a build of PyTorch that is already there stays, and one that was removed comes back.
+torch: $(TEST) ## add PyTorch to the environment, so that its tests run too (on Linux, several GB)
+	@$(BIN)/python -c 'import torch' 2>/dev/null || $(INSTALL) torch
+	@$(BIN)/python -c 'import torch; print("PyTorch", torch.__version__)'
 
 book: $(BOOK) ## build the book in _build/html from the stored outputs (EXECUTE=1: execute every chapter; ONLY=book/differential/lattices.ipynb: one chapter)
 	@$(BIN)/python book/build.py $(if $(EXECUTE),--execute) $(ONLY)
@@ -76,7 +82,7 @@ RETRYING  := $(BIN)/python -m tests.support.retry $(OPTIONS)
 suite = '$(1)=$(2) $(SUITE_FLAGS) --dist loadfile -m "not exhaustive" --suite=$(1) tests'
 THE_REST := The other tests: make test-library, make test-tools, make test-course and make test-site. make test-all adds the exhaustive ones.
 
-# A printed number within 5 % of the stored one fails only with STRICT=1.
+# STRICT=1 fails the differences from the stored outputs that are otherwise only listed.
 check test-all: export STRICT := 1
 
 test-quick: $(TEST) ## one chapter, and each paper's main algorithm against its theorem
@@ -107,7 +113,7 @@ test-all: $(TEST) ## all of these, with the exhaustive tests: every page at ever
 	@$(BIN)/python -m tests.recipes.environment
 	@$(STAGES) $(STYLE) $(NOTEBOOKS) 'types, book and kernels=$(TOGETHER) book types contracts bounds' 'tests=$(RETRYING) --dist loadfile tests'
 
-test-platform: $(TEST) ## the notebooks and the core suite, strictly, with another BLAS and other instructions (ONLY=...: some files); needs conda or micromamba
+test-platform: $(TEST) ## the notebooks and the core suite, strictly, with the newest Python, another BLAS and other instructions (ONLY=...: some files); needs conda or micromamba
 	@$(BIN)/python .ci/second_platform.py $(ONLY)
 
 durations: $(TEST) ## run every suite with an empty kernel cache, and store the seconds per file in tests/support/durations.csv
@@ -151,10 +157,10 @@ lint: $(TEST) ## ruff: format and check
 	$(BIN)/ruff check --fix .
 
 free-port:
-	@$(ANY_PYTHON) .ci/free_port.py "$(HOST)" "$(PORT)"
+	@$(ANY_PYTHON) book/serve.py --host "$(HOST)" --port "$(PORT)" --check
 
 serve: free-port book ## show the book at http://localhost:8000, to this computer only (PORT=8001; HOST=0.0.0.0: to your network)
-	$(BIN)/python -m http.server --directory _build/html --bind "$(HOST)" $(PORT)
+	@$(BIN)/python book/serve.py --host "$(HOST)" --port "$(PORT)"
 
 site: book ## write _build/site for GitHub Pages or another host (URL=https://...: its address)
 	@$(BIN)/python book/online.py $(if $(URL),--url "$(URL)")

@@ -66,7 +66,7 @@ def test_serving_the_book(built):
     assert page == (built / "_build/html/book/intro.html").read_text(encoding="utf8")
     assert "Serving HTTP on 127.0.0.1 " in (built / "../server.log").read_text()
     plan = built.run("unset PORT; make --dry-run serve HOST=::1")
-    assert plan.index("free_port") < plan.index("build.py") < plan.index('--bind "::1" 8000')
+    assert plan.index("--check") < plan.index("build.py") < plan.index('--host "::1" --port "8000"\n')
 
 
 @runs(".venv/bin/python book/workspace.py", exhaustive=["python book/workspace.py"])
@@ -81,7 +81,10 @@ def test_filling_the_workspace(command, tmp_path):
 @runs(
     "make lab",
     ".venv/bin/jupyter lab book",
-    exhaustive=[".venv/bin/jupyter lab notebooks", "jupyter lab notebooks"],
+    exhaustive=[
+        ".venv/bin/jupyter lab notebooks --ServerApp.jpserver_extensions=dqlab._book.ahead=True",
+        "jupyter lab notebooks --ServerApp.jpserver_extensions=dqlab._book.ahead=True",
+    ],
 )
 def test_opening_jupyterlab(command, checkout, tmp_path, monkeypatch):
     shutil.rmtree(checkout / "_build" / "html", ignore_errors=True)  # as in a student's copy
