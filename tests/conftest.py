@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from .support.deadline import LEFT
-from .support.durations import longest_first, store_durations
+from .support.durations import sort_by_duration, store_durations
 from .support.startup import IS_QUICK, THE_REST, require_packages, select_quick_tests
 from .support.suites import SUITES, find_suite, is_essential, list_unassigned
 
@@ -76,8 +76,8 @@ def pytest_xdist_make_scheduler(config, log):
 
 
 def pytest_collection_modifyitems(config, items):
-    """Put long files first, and leave the browser tests out where there is no Chromium."""
-    longest_first(items)
+    """Order the files, and leave the browser tests out where there is no Chromium."""
+    sort_by_duration(items, has_deadline=config.getoption("deadline", None) is not None)
     if find_chromium():
         return
     browser = [item for item in items if item.get_closest_marker("browser")]

@@ -15,7 +15,7 @@ FOLDER = REQUIREMENTS.parents[2] / "_build" / "recipes"
 def install_frameworks() -> Path:
     """Create the environment unless it is current, and return the folder of its programs."""
     if find_spec("torch") is None:
-        sys.exit(f"The tests of the recipes need PyTorch. Install it into {sys.prefix}; a CPU build is enough.")
+        sys.exit(f"The tests of the recipes need PyTorch. Run make torch, or install a CPU build into {sys.prefix}.")
     programs = FOLDER / "bin"
     parent = sysconfig.get_path("purelib")
     stamp = FOLDER / "installed.txt"

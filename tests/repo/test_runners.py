@@ -88,6 +88,21 @@ def collect(*arguments, hidden=()):
     return (done.stdout + done.stderr).strip().splitlines()
 
 
+def test_short_files_come_first_only_under_a_deadline():
+    files = ["tests/repo/test_layers.py", "tests/jit/test_edits.py"]
+    assert collect(*files)[0].startswith(files[1])
+    assert collect("-p", "tests.support.deadline", "--deadline=inf", *files[::-1])[0].startswith(files[0])
+
+
+def test_make_torch_fails_without_torch_although_the_stamp_exists(tmp_path):
+    subprocess.run([sys.executable, "-m", "venv", "--without-pip", tmp_path], check=True)
+    command = ["make", "torch", f"VENV={tmp_path}", f"--assume-old={tmp_path}/test.stamp", "INSTALL=echo install"]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+    assert "install torch" in done.stdout
+    assert "No module named 'torch'" in done.stderr
+    assert done.returncode == 2
+
+
 def test_a_bare_pytest_runs_the_quick_selection_and_a_filter_does_not():
     lines = collect()
     assert {re.split(r"\[|::Cell", line)[0] for line in lines if "::" in line} == set(QUICK)

@@ -16,7 +16,8 @@ TESTS = Path(__file__).resolve().parents[1]
 DEADLINE_MINUTES = 60  # of the 90 that a run may take; the rest is for the files that have started
 MAKE = "make --no-print-directory"
 ALWAYS = {
-    "test": f"{MAKE} test",
+    "test": f"{MAKE} test TORCH=",  # without PyTorch, as a newcomer runs it
+    "PyTorch": f"{MAKE} torch",  # this fails unless it can be imported, since its tests would only be skipped
     "book": f"{MAKE} book",
     "essential": f"{MAKE} --assume-old=book test-essential",
 }

@@ -9,14 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from .durations import read_durations
-
 LEFT = ("deadline", "left")  # among the user_properties of a test that did not start
 STARTED = pytest.StashKey[Path]()  # a folder that all workers see, since they share the files that visit pages
-DURATIONS = read_durations()
-# A very long file has an earlier deadline, so that even a slow machine finishes it soon after the common one.
-SLOWDOWN = 2
-LONGEST_OVERRUN = 15 * 60  # seconds
 
 
 def pytest_addoption(parser):
@@ -43,8 +37,7 @@ def pytest_runtest_setup(item):
     started = item.config.stash[STARTED] / file
     if started.exists():
         return
-    lead = max(0, SLOWDOWN * DURATIONS.get(file, 0) - LONGEST_OVERRUN)
-    if time.time() + lead >= item.config.getoption("deadline"):
+    if time.time() >= item.config.getoption("deadline"):
         item.user_properties.append(LEFT)
         pytest.skip("after the deadline")
     started.mkdir(parents=True, exist_ok=True)

@@ -1,4 +1,4 @@
-"""The seconds that each file of tests takes. `make durations` measures them, and workers start with the longest."""
+"""The seconds that each file of tests takes. `make durations` measures them, and they decide the order."""
 
 import csv
 from collections.abc import Mapping
@@ -13,10 +13,10 @@ def read_durations() -> dict[str, int]:
         return {row["file"]: int(row["seconds"]) for row in csv.DictReader(file)}
 
 
-def longest_first(items):
-    """Put the tests in the order in which workers get them: the last file to begin decides how long the others wait."""
+def sort_by_duration(items, has_deadline):
+    """Long files go first, so that workers finish together. Under a deadline short ones do, so that more files run."""
     seconds = read_durations()
-    items.sort(key=lambda item: -seconds.get(item.nodeid.split("::")[0], 0))
+    items.sort(key=lambda item: seconds.get(item.nodeid.split("::")[0], 0), reverse=not has_deadline)
 
 
 def store_durations(measured: Mapping[str, float], root: Path) -> None:

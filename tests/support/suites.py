@@ -4,7 +4,7 @@ from pathlib import Path, PurePath
 
 # Paths below tests/. The longest one that contains a file decides. There is no default, so no suite grows unnoticed.
 SUITES = {
-    "core": ["book/test_stored_outputs.py", "papers", "repo/test_readme.py"],
+    "core": ["book/test_stored_outputs.py", "data/test_embedded.py", "papers", "repo/test_readme.py"],
     "library": [
         "algorithms",
         "bits",
@@ -43,8 +43,10 @@ ESSENTIAL = [
     "compression/test_transform.py",
     "coursework/test_no_solutions_published.py",
     "grading/test_gradebook.py",
+    "jit/test_edits.py",
+    "jit/test_symbols.py",
+    "lab/test_keys.py",
     "repo/test_packaging.py",
-    "torch/test_hook.py",
     "torch/test_rounds.py",
 ]
 # `make test-quick` and a bare pytest: one chapter, and each paper's main algorithm, compiled, against its theorem.

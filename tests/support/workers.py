@@ -1,4 +1,4 @@
-"""What `pytest -n` gives to each worker, and when: whole files, the longest first, and a page of the book with all that looks at it."""
+"""What `pytest -n` gives to each worker, and when: whole files, and a page of the book with all that looks at it."""
 
 import re
 
@@ -6,7 +6,7 @@ from xdist.scheduler import LoadFileScheduling
 
 
 class Sharing(LoadFileScheduling):
-    """Files in the order of `longest_first`. Of the tests that visit pages, each worker gets all those of a page."""
+    """Files in the order of `sort_by_duration`. Of the tests that visit pages, each worker gets all those of a page."""
 
     def __init__(self, config, log=None):
         super().__init__(config, log)
