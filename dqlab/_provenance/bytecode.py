@@ -12,6 +12,8 @@ from typing import NamedTuple
 
 from .ast_summary import Names
 
+_STORE_LINE = ("STORE_NAME", "__firstlineno__")
+
 
 class Uses(NamedTuple):
     """What a function imports and names, with attributes as in :class:`dqlab._provenance.ast_summary.Outline`."""
@@ -33,11 +35,30 @@ def nested(code: CodeType) -> Iterator[CodeType]:
 
 def text_of(code: CodeType) -> str:
     """The instructions of a piece of code as text, without docstrings and line numbers; the same in every process."""
+    if _STORE_LINE[1] in code.co_names and not code.co_flags & inspect.CO_NEWLOCALS:
+        return _describe_class_body(code)
     constants = [c for c in code.co_consts if not isinstance(c, CodeType)]
     if _has_docstring(code):
         constants[0] = None
-    texts = [repr(sorted(c, key=repr)) if isinstance(c, frozenset) else repr(c) for c in constants]
+    texts = [_describe_constant(constant) for constant in constants]
     return repr((code.co_code, code.co_names, code.co_varnames, code.co_freevars, code.co_argcount, texts))
+
+
+def _describe_class_body(code: CodeType) -> str:
+    """Describe a class body without the line number that it stores from Python 3.13 on.
+
+    That number can share a constant with other code, or need none. So arguments count by value, not by index.
+    """
+    operations = list(_operations(code))
+    if _STORE_LINE in operations:
+        del operations[operations.index(_STORE_LINE) - 1]
+    return repr([(name, _describe_constant(value)) for name, value in operations])
+
+
+def _describe_constant(value: object) -> str:
+    if isinstance(value, CodeType):
+        return value.co_name
+    return repr(sorted(value, key=repr) if isinstance(value, frozenset) else value)
 
 
 def _has_docstring(code: CodeType) -> bool:

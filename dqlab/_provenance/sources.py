@@ -23,7 +23,6 @@ import importlib.util
 import pkgutil
 import re
 import sys
-import sysconfig
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
@@ -31,11 +30,10 @@ from typing import NamedTuple
 from .._aliases import resolve_module
 from .ast_summary import Names, Outline, digest_of, outline
 from .bytecode import Uses
+from .installed import is_installed
 from .outline_cache import load_outline
 
 _HERE = Path(__file__).parents[1]
-_STDLIB = Path(sysconfig.get_path("stdlib")).resolve()
-_INSTALLED = {"site-packages", "dist-packages"}
 _LOOKS = {".css", ".js", ".html", ".typed", ".pyc", ".nbi", ".nbc"}  # pages' styles, compiled code: not data
 _DYNAMIC_IMPORTS = {"import_module", "__import__"}
 _MODULE_NAME = re.compile(r"([^\W\d][\w.]*)(?:$|[:{%])")  # also the start of a template, such as "methods.{}"
@@ -371,14 +369,11 @@ def _own_places(top: str) -> list[Path]:
         spec = None
     if spec is None:
         return []
-    places = spec.submodule_search_locations or ([spec.origin.removesuffix(".py")] if spec.origin else [])
-    return [place for place in map(Path, places) if not is_installed(place)]
-
-
-def is_installed(path: Path) -> bool:
-    """Whether a file belongs to Python or to an installed package."""
-    path = path.resolve()
-    return not _INSTALLED.isdisjoint(path.parts) or path.is_relative_to(_STDLIB)
+    if spec.submodule_search_locations:
+        return [place for place in map(Path, spec.submodule_search_locations) if not is_installed(place)]
+    if not spec.origin or is_installed(Path(spec.origin)):
+        return []
+    return [Path(spec.origin.removesuffix(".py"))]
 
 
 def outline_of(file: Path, module: str) -> Outline:

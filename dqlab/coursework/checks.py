@@ -1,8 +1,10 @@
 """Checks that tests of coursework share: each raises AssertionError with a helpful message."""
 
+import dis
 import importlib
 import sys
 from contextlib import contextmanager
+from types import CodeType
 
 import numpy as np
 from scipy.stats import norm
@@ -110,9 +112,12 @@ def _bare(answer):
     if isinstance(answer, type):
         return answer.__bases__ == (object,) and not any(map(callable, vars(answer).values()))
     code = getattr(answer, "__code__", None)
-    if code is None or code.co_code[::2] != _stub.__code__.co_code[::2]:  # every second byte is an opcode
-        return False
-    return all(constant in (None, answer.__doc__) for constant in code.co_consts)
+    return code is not None and _list_instructions(code) == _list_instructions(_stub.__code__)
+
+
+def _list_instructions(code: CodeType) -> list[tuple[str, str]]:
+    """Arguments count by value: from Python 3.15 on, constants such as True are not in ``co_consts``."""
+    return [(instruction.opname, instruction.argrepr) for instruction in dis.get_instructions(code)]
 
 
 def _stub(): ...

@@ -4,19 +4,19 @@ import functools
 import itertools
 import operator
 import sys
-import sysconfig
 import threading
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator
+from pathlib import Path
 from types import FunctionType
 
 import numpy as np
 
+from ..._provenance import installed
 from ..caching.classes import is_importable
 from ..caching.values import is_library
 
 Kernel = Callable[..., object]
-_STANDARD_LIBRARY = sysconfig.get_path("stdlib")
 _DATA = frozenset({bool, int, float, str, np.ndarray})
 
 
@@ -57,7 +57,7 @@ def is_installed(module: str | None) -> bool:
     if module.partition(".")[0] in ("dqlab", *sys.builtin_module_names):
         return True
     file = getattr(sys.modules.get(module), "__file__", None) or ""
-    return file.startswith(_STANDARD_LIBRARY) or "site-packages" in file or "dist-packages" in file
+    return bool(file) and installed.is_installed(Path(file))
 
 
 class Members:
