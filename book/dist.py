@@ -11,6 +11,7 @@ from pathlib import Path
 from take_along import make_zip
 
 import dqlab
+from dqlab._console import as_command
 from dqlab.grading.handing_out import masters
 from dqlab.grading.public import leaks
 from dqlab.grading.public.export import MASTERS
@@ -54,4 +55,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

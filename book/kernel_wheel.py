@@ -23,6 +23,7 @@ from pathlib import Path
 import joblib
 
 from dqlab._book.sources import Sources
+from dqlab._console import as_command
 from dqlab._jit import portable, wheel
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -136,4 +137,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

@@ -9,6 +9,7 @@ sys.path.insert(0, str(ROOT))
 
 from dqlab._book.sources import Sources  # noqa: E402
 from dqlab._book.times import format_times  # noqa: E402
+from dqlab._console import as_command  # noqa: E402
 
 
 def main() -> None:
@@ -18,4 +19,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

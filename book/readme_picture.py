@@ -8,6 +8,7 @@ from matplotlib.figure import Figure
 from matplotlib.patches import FancyBboxPatch
 
 import dqlab as dq
+from dqlab._console import as_command
 
 CARD = Path(__file__).parent / "_static" / "card.png"
 COLOURS = [dq.figures.PALETTE[name] for name in ("blue", "red", "green")] + ["#808080"]
@@ -96,5 +97,6 @@ def draw_card(runs):
 
 
 if __name__ == "__main__":
-    draw_card(curves())
-    print(f"Wrote {CARD.name}.")
+    with as_command():
+        draw_card(curves())
+        print(f"Wrote {CARD.name}.")

@@ -18,6 +18,7 @@ sys.path[:0] = [str(ROOT), str(ROOT / "book" / "_ext")]
 
 import printed  # noqa: E402
 
+from dqlab._console import as_command  # noqa: E402
 from tests.browser import book, cells  # noqa: E402
 
 OUT = ROOT / "book" / "sample"
@@ -107,4 +108,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

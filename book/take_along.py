@@ -9,6 +9,8 @@ import argparse
 import zipfile
 from pathlib import Path
 
+from dqlab._console import as_command
+
 ROOT = Path(__file__).resolve().parents[1]
 BUILT = ROOT / "_build" / "html"
 PDF, ZIP = ROOT / "_build" / "dqlab.pdf", ROOT / "_build" / "dqlab.zip"
@@ -45,4 +47,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

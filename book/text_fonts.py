@@ -12,6 +12,8 @@ from pathlib import Path
 from fontTools import subset
 from fontTools.ttLib import TTFont
 
+from dqlab._console import as_command
+
 TARGET = Path(__file__).parent / "_static" / "fonts"
 FAMILIES = {"Serif": "source-serif/TTF/SourceSerif4", "Sans": "source-sans/TTF/SourceSans3"}
 STYLES = {"Serif": ["Regular", "It", "Semibold", "SemiboldIt"], "Sans": ["Regular", "It", "Semibold"]}
@@ -38,6 +40,7 @@ def write_subset(source: Path, family: str, style: str) -> None:
 
 
 if __name__ == "__main__":
-    for family, stem in FAMILIES.items():
-        for style in STYLES[family]:
-            write_subset(Path(sys.argv[1], "node_modules", f"{stem}-{style}.ttf"), family, style)
+    with as_command():
+        for family, stem in FAMILIES.items():
+            for style in STYLES[family]:
+                write_subset(Path(sys.argv[1], "node_modules", f"{stem}-{style}.ttf"), family, style)

@@ -25,6 +25,7 @@ from dqlab._book.contents import CONTENTS, format_contents  # noqa: E402
 from dqlab._book.copies import Copy  # noqa: E402
 from dqlab._book.markup import MarkupError  # noqa: E402
 from dqlab._book.sources import Sources  # noqa: E402
+from dqlab._console import as_command, describe_error  # noqa: E402
 
 MANIFEST = ".manifest.json"
 PATTERNS = ["*.md", "*/*.md", "*/*.ipynb", "coursework/my_quantizer.py"]  # not the masters, which are one level deeper
@@ -129,8 +130,9 @@ def main() -> None:
     except MarkupError as error:
         sys.exit(str(error))
     except OSError as error:
-        sys.exit(f"{error.filename}: {error.strerror}")
+        sys.exit(describe_error(error))
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import click
 
+from .._console import as_command
 from .chapters import book
 from .cost import bits
 from .distortion import distortion as measure_distortion
@@ -25,7 +28,15 @@ Examples:
   dqlab grade --help             how to grade a folder of submissions"""
 
 
-@click.group(epilog=EXAMPLES, context_settings={"help_option_names": ["-h", "--help"]})
+class _Group(click.Group):
+    """Runs all subcommands, and the help, under `as_command`."""
+
+    def main(self, *arguments: Any, **options: Any) -> Any:
+        with as_command():
+            return super().main(*arguments, **options)
+
+
+@click.group(cls=_Group, epilog=EXAMPLES, context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(package_name="dqlab")
 def main() -> None:
     """How many bits does distributed optimisation need?"""

@@ -9,6 +9,7 @@ from typing import Any
 
 import click
 
+from .._console import check_writable
 from .cost import Count
 from .race import FAILED, STOPPED, Refused, in_options
 
@@ -85,6 +86,8 @@ def distortion(
         if csv is not None and csv.exists() and Path(word).exists() and csv.samefile(word):
             raise Refused(f"--csv: {csv} is an input; choose another name")
     try:
+        for path in filter(None, (csv, figure)):
+            check_writable(path)  # now, because measurements are not stored
         with warnings.catch_warnings():
             warnings.filterwarnings("ignore", "quantizers: .* failed|vectors: .* skipped")  # they are listed below
             result = comparison.distortion(quantizers or None, vectors, progress=sys.stderr.isatty(), **options)

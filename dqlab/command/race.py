@@ -12,6 +12,8 @@ from typing import Any
 
 import click
 
+from .._console import describe_error
+
 STARTER = """\b
 Example of a file:
   budget = 100_000             # bits that every method may send
@@ -103,9 +105,14 @@ def run(file: Path, out: Path | None, resume: bool, cluster: str | None, jobs: i
             raise Refused(in_options(error)) from error
     failures = compared.sweep.failures
     if not compared.sweep.frame.empty:
-        compared.export(out)
+        try:
+            compared.export(out)
+        except OSError as error:
+            advice = "The trials are saved: the same command with --resume writes the results."
+            raise Refused(f"{describe_error(error)}. {advice}") from error
         click.echo(compared.write_table())
-        click.echo(f"\nMetric: {TITLES[str(compared.metric)]}")
+        metric = TITLES[str(compared.metric)].replace("\N{MINUS SIGN}", "-")  # code page 1252 has no minus sign
+        click.echo(f"\nMetric: {metric}")
         files = "table.csv, curves.csv, results.csv, figure.svg, figure.pdf, experiment.toml, compare.py"
         if compared.links:
             files = f"standings.csv, {files}"
@@ -121,9 +128,7 @@ def run(file: Path, out: Path | None, resume: bool, cluster: str | None, jobs: i
 
 def in_options(error: Exception) -> str:
     """The library's message about an argument, in terms of the command's options."""
-    if isinstance(error, OSError) and error.filename is not None:
-        return f"{error.filename}: {error.strerror}"
-    words = str(error)
+    words = describe_error(error)
     for argument, typed in (
         ("store: ", ""),
         ("backend: ", ""),
@@ -196,5 +201,5 @@ def plot(results: Path, out: Path | None) -> None:
     try:
         draw(Comparison.read(inside).figure(), out)
     except (OSError, ValueError) as error:
-        raise Refused(str(error).removeprefix("path: ")) from error
+        raise Refused(describe_error(error).removeprefix("path: ")) from error
     click.echo(out)

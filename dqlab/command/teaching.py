@@ -9,6 +9,8 @@ from pathlib import Path
 
 import click
 
+from .._console import describe_error
+
 
 @contextmanager
 def explain_missing_extra() -> Iterator[None]:
@@ -53,7 +55,7 @@ def public_copy(folder: Path, root: Path) -> None:
         try:
             summary = write_public_copy(root, folder)
         except (ValueError, OSError) as error:
-            raise click.ClickException(str(error)) from error
+            raise click.ClickException(describe_error(error)) from error
     click.echo(f"{folder}: {summary.copied} files; no solution or hidden test was found in them.")
     if summary.left_out:
         more = f" and {len(summary.left_out) - 10} more" if len(summary.left_out) > 10 else ""

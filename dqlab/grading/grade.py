@@ -22,6 +22,7 @@ from typing import NamedTuple
 from joblib import Parallel, cpu_count, delayed
 from tqdm import tqdm
 
+from .._console import as_command
 from .._provenance.sources import SOURCE_DIGEST
 from ..lab.store import write_atomically
 from . import autograder, complaints, executed, marks, submissions
@@ -382,4 +383,5 @@ def main(arguments=None, prog=None):
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

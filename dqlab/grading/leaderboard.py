@@ -12,6 +12,7 @@ import secrets
 import sys
 from pathlib import Path
 
+from .._console import as_command, describe_error
 from .._provenance.sources import SOURCE_DIGEST
 from ..coursework.challenge import baselines, extended_baselines, keep, pictures, rules, scoring, sources
 from ..lab.store import write_atomically
@@ -282,11 +283,12 @@ def main(arguments=None, prog=None):
         secret = given.secret_file.read_text(encoding="utf8").strip() if given.secret_file else given.secret
         ranked = board(given.submissions, given.out, secret, given.jobs)
     except (ValueError, OSError) as error:
-        sys.exit(str(error))
+        sys.exit(describe_error(error))
     for place, score in ranked:
         print(f"{place:3d}. {score.name}: {score.points:.3f}" if place else f"  -  {score!r}")
     print(given.out / "leaderboard.html")
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

@@ -8,6 +8,7 @@ from typing import Any
 
 import numpy as np
 
+from .._console import as_command
 from ..comparison import compare, problem_of
 from ..figures.confidence_bands import Curve, curves
 from ..lab import Sweep, TrialStream, sweep
@@ -76,4 +77,7 @@ def runs() -> dict[tuple[str, str], dict[str, Curve]]:
 
 
 if __name__ == "__main__":
-    sweep(measured, {"name": list(PROBLEMS), "unit": list(UNITS)}, trials=1, seed=0, backend="sequential").save(FILE)
+    with as_command(outputs=[FILE]):
+        sweep(measured, {"name": list(PROBLEMS), "unit": list(UNITS)}, trials=1, seed=0, backend="sequential").save(
+            FILE
+        )

@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 
+from ..._console import as_command
 from . import extended_baselines
 from .baselines import BASELINES
 from .problems import PUBLIC_SEED
@@ -94,4 +95,5 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from ... import problems, streams
+from ..._console import as_command
 from ...algorithms import psgd
 from .protocols import ORDERS, error_table, errors
 from .schemes import usual_quantizers
@@ -83,4 +84,5 @@ def races() -> dict[float, pd.DataFrame]:
 if __name__ == "__main__":
     import pandas as pd
 
-    pd.concat(race(p).assign(p=p) for p in ORDERS).to_csv(PATH, index=False)
+    with as_command(outputs=[PATH]):
+        pd.concat(race(p).assign(p=p) for p in ORDERS).to_csv(PATH, index=False)

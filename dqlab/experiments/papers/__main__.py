@@ -3,6 +3,7 @@
 import argparse
 import sys
 
+from ..._console import as_command, describe_error
 from ...lab import Sweep
 from .reports import write_report
 from .reproduction import reproduce, select_figures
@@ -27,7 +28,7 @@ def main() -> None:
         figures = select_figures(arguments.only)
         results = {} if arguments.redraw else reproduce(figures, arguments.out, jobs=arguments.jobs)
     except (OSError, RuntimeError, ValueError) as error:
-        sys.exit(str(error))
+        sys.exit(describe_error(error))
     except KeyboardInterrupt:
         print("\nInterrupted. The finished runs are saved, and the same command resumes.", file=sys.stderr)
         sys.exit(INTERRUPTED)
@@ -45,4 +46,5 @@ def update_book(figures: list[str], results: dict[str, Sweep]) -> None:
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

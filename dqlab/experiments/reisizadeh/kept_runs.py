@@ -3,6 +3,7 @@
 from pathlib import Path
 
 from ... import _checks
+from ..._console import as_command
 from ...lab import Sweep
 from .training import figure5
 
@@ -44,5 +45,6 @@ def _path(panel):
 
 
 if __name__ == "__main__":
-    for panel in KEPT:
-        figure5(panel, scale=1, trials=5, seed=0).save(_path(panel))
+    with as_command(outputs=map(_path, KEPT)):
+        for panel in KEPT:
+            figure5(panel, scale=1, trials=5, seed=0).save(_path(panel))

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
+from ..._console import as_command
 from ...quantizers import LowPrecision, ScaledSign, TernGrad, receive, send
 from ...torch import hook
 from .._origins import record_origin
@@ -177,5 +178,6 @@ def measure(widths: Sequence[int] = (300, 1000), workers: Sequence[int] = (2, 4)
 
 
 if __name__ == "__main__":
-    measure().round(6).to_csv(PATH, index=False)
-    record_origin(PATH, "python -m dqlab.experiments.workbench.steps")
+    with as_command(outputs=[PATH]):
+        measure().round(6).to_csv(PATH, index=False)
+        record_origin(PATH, "python -m dqlab.experiments.workbench.steps")

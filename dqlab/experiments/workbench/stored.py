@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from ... import comparison, quantizers
+from ..._console import as_command
 from ...protocols import Quantizer
 from . import gradients
 from .gradients import Channel, measure
@@ -109,4 +110,5 @@ def store_tables() -> None:
 
 
 if __name__ == "__main__":
-    store_tables()
+    with as_command(outputs=[FOUR_BITS, TRAINING]):
+        store_tables()

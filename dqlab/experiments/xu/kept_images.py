@@ -7,6 +7,7 @@ import numpy as np
 from threadpoolctl import threadpool_limits
 
 from ... import _checks
+from ..._console import as_command
 from ...lab import Sweep
 from ...streams import stream
 from .eta_and_lambda import network_paths
@@ -111,6 +112,7 @@ def _path(name):
 
 
 if __name__ == "__main__":
-    with threadpool_limits(1, "blas"):
-        for name in sys.argv[1:] or RUNS:
-            RUNS[name]().save(_path(name))
+    with as_command(outputs=map(_path, RUNS)):
+        with threadpool_limits(1, "blas"):
+            for name in sys.argv[1:] or RUNS:
+                RUNS[name]().save(_path(name))

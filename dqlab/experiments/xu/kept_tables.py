@@ -3,6 +3,7 @@
 from pathlib import Path
 
 from ... import _checks
+from ..._console import as_command
 from ...lab import Sweep
 from .active_set import MASKS
 from .text_data import paper_texts
@@ -129,7 +130,8 @@ def _path(data):
 
 
 if __name__ == "__main__":
-    make_tuned()
-    make_masks()
-    for data in ("docstrings", *(name for name in paper_texts() if name in KEPT)):
-        table3(data, scale=KEPT[data], trials=5, seed=0).save(_path(data))
+    with as_command(outputs=FOLDER.glob("table3-*.csv")):
+        make_tuned()
+        make_masks()
+        for data in ("docstrings", *(name for name in paper_texts() if name in KEPT)):
+            table3(data, scale=KEPT[data], trials=5, seed=0).save(_path(data))

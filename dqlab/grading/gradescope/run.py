@@ -10,6 +10,7 @@ from pathlib import Path
 
 import yaml
 
+from ..._console import as_command
 from ...lab.store import write_atomically
 from .. import autograder, grade, submissions
 from ..execution import cells, sandbox
@@ -126,4 +127,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()
