@@ -1,5 +1,6 @@
 """Otter's checker, with reports that name each mistake once and show no source of the tests."""
 
+import functools
 import html
 import re
 import sys
@@ -12,6 +13,7 @@ from otter.test_files import ExceptionTestFile
 
 _OTTER_PREFIX = "❌ Test case failed\n"
 _UNANSWERED = re.compile(r"(\w+) is not filled in: ")
+_open_utf8 = functools.partial(open, encoding="utf8")
 
 
 class Report(ExceptionTestFile):
@@ -40,8 +42,13 @@ class Notebook(otter.Notebook):
 
     def check(self, question: str, global_env: dict[str, object] | None = None) -> Report | None:
         names = sys._getframe(1).f_globals if global_env is None else global_env
-        # Otter's results hold only text, and this method is the one place that sees the exception.
-        with mock.patch.object(ExceptionTestFile, "_generate_error_message", lambda _, error: _explain(error, names)):
+        with (
+            # Otter's results hold only text, and this method is the one place that sees the exception.
+            mock.patch.object(ExceptionTestFile, "_generate_error_message", lambda _, error: _explain(error, names)),
+            # Otter reads a test twice, in the system's encoding, which is not UTF-8 on Windows.
+            mock.patch("otter.test_files.open", _open_utf8),
+            mock.patch("otter.test_files.exception_test.open", _open_utf8),
+        ):
             result = super().check(question, names)
         if result is None:  # while it is graded, a notebook's checks do nothing
             return None

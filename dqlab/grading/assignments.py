@@ -5,6 +5,7 @@ and, in _build/coursework/<name>, the autograder's zip, the instructor's solutio
 """
 
 import argparse
+import functools
 import json
 import re
 import shutil
@@ -12,9 +13,11 @@ import sys
 import tempfile
 import zipfile
 from pathlib import Path
+from unittest import mock
 
 import nbformat
 
+from .._console import as_command, describe_error
 from . import complaints, exams
 from .gradescope import bundle
 from .handing_out import contents, handout, install_cell, lint, masters, opening
@@ -64,7 +67,9 @@ def otter_assign(master, folder, term=None):
     for question in master.questions:
         announce(notebook.cells[question.block("text")[0].number - 1], question.points, question.optional)
     nbformat.write(notebook, folder / f"{master.name}.ipynb")
-    main(str(folder / f"{master.name}.ipynb"), str(folder / "dist"), no_run_tests=True, no_pdfs=True)
+    # Otter would write the tests with this system's encoding and line ends, and students have other systems.
+    with mock.patch("otter.assign.tests_manager.open", functools.partial(open, encoding="utf8", newline="\n")):
+        main(str(folder / f"{master.name}.ipynb"), str(folder / "dist"), no_run_tests=True, no_pdfs=True)
     return folder / "dist"
 
 
@@ -193,7 +198,7 @@ def _write_gradescope(root: Path, term_by_name: dict[str, str]) -> None:
     try:
         bundle.write_all(root, term_by_name)
     except (ValueError, OSError) as error:
-        print(f"No autograder for Gradescope was written: {error}", file=sys.stderr)
+        print(f"No autograder for Gradescope was written: {describe_error(error)}", file=sys.stderr)
     else:
         print(f"For Gradescope: {bundle.FILE.format(name='<name>')} (not yet tried on the platform).")
 
@@ -260,4 +265,5 @@ def main(arguments=None, prog=None):
 
 
 if __name__ == "__main__":
-    main()
+    with as_command():
+        main()

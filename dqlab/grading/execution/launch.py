@@ -115,6 +115,7 @@ def _start(process: BaseProcess) -> None:
     In a course, that directory has a folder ``dqlab`` with the visible tests, which would shadow the library.
     """
     variables = {"PYTHONSAFEPATH": "1", "PYTHONPATH": os.pathsep.join(map(str, sys.path))}
+    variables["PYTHONUTF8"] = "1"  # Otter prints the tests' messages, which Windows' code page may be unable to encode
     with _ENVIRONMENT_LOCK:
         previous = {name: os.environ[name] for name in variables if name in os.environ}
         os.environ.update(variables)
