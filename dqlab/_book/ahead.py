@@ -1,5 +1,6 @@
-"""A Jupyter Server extension, enabled by `make lab`, that compiles the chapters' kernels while the reader reads.
+"""A Jupyter Server extension that compiles the chapters' kernels while the reader reads.
 
+`make lab` and the students' guide enable it by this module's name, so that name must keep working.
 It runs the book's own sources of the open chapters and of their successors, one at a time and once per server. Of the
 reader's copies it sees only the names. It only fills the usual kernel cache, so results do not depend on its progress.
 `ahead_process.py` isolates the processes, and ends them with the server.
@@ -22,7 +23,7 @@ ROOT = Path(__file__).resolve().parents[2]
 POLL_SECONDS = 1.0
 NOTICE = (
     "dqlab compiles the open chapters and their successors in the background, which can disturb timings. "
-    "To turn this off, use: make lab AHEAD=0"
+    "To turn this off, use make lab AHEAD=0, or start jupyter lab without the option for dqlab._book.ahead."
 )
 # Succeeds if compiling ahead helps. It runs as a job, so that the server never loads numba.
 CHECK_USEFUL = """\

@@ -57,6 +57,7 @@ class Job:
 def start_worker(code: str, folder: str) -> subprocess.Popen[bytes]:
     command = [sys.executable, "-c", code]
     variables = os.environ | VARIABLES | {"IPYTHONDIR": folder, "TMPDIR": folder}
+    variables["PYTHONIOENCODING"] = "utf8"  # in Windows' code page, printing a Greek letter would end a cell
     variables.pop("PYTHONPATH", None)  # it may name the reader's folder
     if sys.platform == "win32":
         flags = subprocess.IDLE_PRIORITY_CLASS
@@ -75,7 +76,10 @@ def start_worker(code: str, folder: str) -> subprocess.Popen[bytes]:
 def end_worker(worker: subprocess.Popen[bytes]) -> None:
     """End the worker and the processes that it has started."""
     if sys.platform == "win32":
-        subprocess.run(["taskkill", "/F", "/T", "/PID", str(worker.pid)])
+        # A process that inherits the owner's pipe can block at its start while a thread here reads that pipe.
+        with contextlib.suppress(OSError):
+            subprocess.run(["taskkill", "/F", "/T", "/PID", str(worker.pid)], stdin=DEVNULL)
+        worker.kill()  # if taskkill is missing or has failed, the server would wait for the whole chapter
     else:
         with contextlib.suppress(ProcessLookupError, PermissionError):  # the group is empty; macOS raises either
             os.killpg(worker.pid, signal.SIGTERM)

@@ -8,12 +8,13 @@ import subprocess
 import sys
 import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import joblib
 import psutil
 import pytest
 
-from dqlab._book import ahead
+from dqlab._book import ahead, ahead_process
 from dqlab._book.ahead_process import Job
 from dqlab._jit import features, portable
 
@@ -184,3 +185,28 @@ main()
     assert "Traceback" not in log
     assert not (tmp_path / "mark").exists()
     assert_nothing_remains(report)
+
+
+def test_every_route_of_the_students_guide_compiles_ahead():
+    guide = (ahead.ROOT / "book/coursework/student-guide.md").read_text(encoding="utf8")
+    commands = [line for line in guide.splitlines() if "jupyter lab notebooks" in line]
+    assert commands and all(
+        line.endswith(f" --ServerApp.jpserver_extensions={ahead.__name__}=True") for line in commands
+    )
+
+
+@pytest.fixture
+def windows(monkeypatch):
+    monkeypatch.setattr(ahead_process, "sys", SimpleNamespace(platform="win32", executable=sys.executable))
+    monkeypatch.setattr(subprocess, "IDLE_PRIORITY_CLASS", 0, raising=False)
+    monkeypatch.setenv("PYTHONIOENCODING", "cp1252")
+
+
+def test_a_chapter_may_print_greek_on_windows(windows, tmp_path):
+    assert ahead_process.start_worker("print('ρ')", str(tmp_path)).wait() == 0
+
+
+def test_a_worker_ends_on_windows_even_without_taskkill(windows, tmp_path):
+    worker = ahead_process.start_worker("import time; time.sleep(60)", str(tmp_path))
+    ahead_process.end_worker(worker)
+    assert worker.returncode != 0
