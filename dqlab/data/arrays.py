@@ -4,6 +4,8 @@ import re
 from pathlib import Path
 from typing import Any, NamedTuple
 
+import numpy as np
+
 # Every number matches in one way only, so a line that fails is rejected in linear time. Use with re.IGNORECASE.
 NUMBER = rb"[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[ed][-+]?\d+)?|nan|inf(?:inity)?)"
 _FORTRAN_EXPONENT = re.compile(rb"[dD](?<=[\d.].)(?=[-+]?\d)")
@@ -15,6 +17,7 @@ class Arrays(NamedTuple):
     X: Any
     y: Any
     notes: tuple[str, ...] = ()
+    all_labels: np.ndarray | None = None  # of a multi-label file, whose y only tells which rows have one of them
 
 
 def convert_exponents(data: bytes) -> bytes:

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 
 import numpy as np
 
+from .. import _checks
 from ..tables.cells import is_boolean, number
 
 # Unambiguous pairs; the second label becomes +1.
@@ -11,7 +12,9 @@ _PAIRS = [("0", "1"), ("1", "2"), ("n", "y"), ("neg", "pos"), ("negative", "posi
 MOST = 1000  # classes
 
 
-def of_numbers(y: np.ndarray, positive: float | str | None = None) -> tuple[np.ndarray, str]:
+def of_numbers(
+    y: np.ndarray, positive: float | str | None = None, file: str = "the file", found: np.ndarray | None = None
+) -> tuple[np.ndarray, str]:
     """Numeric targets, and a note on how they were changed, or "".
 
     Parameters
@@ -19,6 +22,10 @@ def of_numbers(y: np.ndarray, positive: float | str | None = None) -> tuple[np.n
     y : array, shape (n,)
     positive : float, optional
         The label that becomes +1; all others become -1.
+    file : str
+        The file's name, for a warning.
+    found : array, optional
+        The labels of a multi-label file, of which `y` has only one per row.
 
     Examples
     --------
@@ -29,31 +36,54 @@ def of_numbers(y: np.ndarray, positive: float | str | None = None) -> tuple[np.n
     >>> labels.of_numbers(np.array([2.5, 1.0]))
     (array([2.5, 1. ]), '')
     """
-    few = np.unique(y[:1000])
-    found = np.unique(y) if len(few) < 100 or positive is not None else few
     if positive is not None:
-        wanted = find_label(found, positive)
+        wanted = convert_label(positive)
+        found = np.unique(y) if found is None else found
+        if wanted not in found:
+            return _accept_absent([f"{one:.15g}" for one in found], positive, len(y), file)
         return np.where(y == wanted, 1.0, -1.0), f"the label {wanted:g} as +1, others as -1"
+    few = np.unique(y[:1000])
+    found = np.unique(y) if len(few) < 100 else few
+    if len(found) == 1:  # beside a second label, it might have been mapped to another value
+        return (
+            y,
+            f"the only label, {found[0]:.15g}, unchanged (if other files have two, set the sign with positive=...)",
+        )
     names = tuple(f"{one:g}" for one in found[:3])
     if names in _PAIRS:
         return np.where(y == found[1], 1.0, -1.0), f"the labels {names[0]} and {names[1]} as -1 and +1"
     return y, ""
 
 
-def find_label(found: np.ndarray, positive: float | str) -> float:
-    """`positive` as a number, which must be among the labels `found`."""
+def convert_label(label: float | str) -> float:
+    """Return a label as a number, or NaN if it is not one."""
     try:
-        wanted = float(positive)
+        return float(label)
     except (TypeError, ValueError):
-        wanted = np.nan
-    if wanted not in found:
-        raise ValueError(
-            f"positive: expected one of the labels {_some([f'{one:g}' for one in found])}, got {positive!r}"
-        )
-    return wanted
+        return np.nan
 
 
-def of_texts(texts: Sequence[str], places: np.ndarray, positive: float | str | None = None) -> tuple[np.ndarray, str]:
+def _accept_absent(names: Sequence[str], positive: float | str, rows: int, file: str) -> tuple[np.ndarray, str]:
+    """Return -1 for every row, with a warning: a test file may lack a class. A misspelt label is refused."""
+    refusal = f"positive: expected one of the labels {_some(names)}, got {positive!r}"
+    if not np.isscalar(positive):
+        raise ValueError(refusal)
+    spelling = _normalise_spelling(str(positive))
+    value = convert_label(positive)
+    for name in names:
+        if _normalise_spelling(name) == spelling or convert_label(name) == value:
+            raise ValueError(f"{refusal}; did you mean {name!r}?")
+    _checks.warn(f"positive: no row of {file} has the label {positive!r}, so all become -1; it has {_some(names)}")
+    return np.full(rows, -1.0), f"all labels as -1, since none is {positive!r}"
+
+
+def _normalise_spelling(label: str) -> str:
+    return "".join(label.split()).casefold()
+
+
+def of_texts(
+    texts: Sequence[str], places: np.ndarray, positive: float | str | None = None, file: str = "the file"
+) -> tuple[np.ndarray, str]:
     """Text targets as numbers, and a note on how they were changed.
 
     Parameters
@@ -64,6 +94,8 @@ def of_texts(texts: Sequence[str], places: np.ndarray, positive: float | str | N
         The index of each row's text.
     positive : str, optional
         The label that becomes +1; all others become -1.
+    file : str
+        The file's name, for a warning.
 
     Raises
     ------
@@ -86,15 +118,15 @@ def of_texts(texts: Sequence[str], places: np.ndarray, positive: float | str | N
     rank[used[order]] = np.arange(len(names))
     y, names = rank[places], [names[i] for i in order]
     if any(map(is_boolean, names)) and all(number(name) in (0, 1) for name in names):
-        return _convert_booleans(names, y.astype(np.int64), positive)
+        return _convert_booleans(names, y.astype(np.int64), positive, file)
     if positive is not None:
         if positive not in names:
-            raise ValueError(f"positive: expected one of the labels {_some(names)}, got {positive!r}")
+            return _accept_absent(names, positive, len(y), file)
         return np.where(y == names.index(str(positive)), 1.0, -1.0), f"the label {positive!r} as +1, others as -1"
     if len(names) > min(MOST, max(20, len(y) // 2)):
         raise ValueError(f"expected numbers or labels, got {len(names)} different texts: {_some(names)}")
     if len(names) == 1:
-        raise ValueError(f"expected labels, got {names[0]!r} in every row")
+        raise ValueError(f"expected labels, got {names[0]!r} in every row; say which label is +1, with positive=...")
     if len(names) == 2:
         if tuple(name.casefold() for name in names) not in _PAIRS:
             raise ValueError(
@@ -104,7 +136,9 @@ def of_texts(texts: Sequence[str], places: np.ndarray, positive: float | str | N
     return y, f"the classes {_some(names)} as 0 to {len(names) - 1}"
 
 
-def _convert_booleans(names: list[str], indices: np.ndarray, positive: float | str | None) -> tuple[np.ndarray, str]:
+def _convert_booleans(
+    names: list[str], indices: np.ndarray, positive: float | str | None, file: str
+) -> tuple[np.ndarray, str]:
     """Labels such as no and yes, in any spelling, as -1 and +1; the note names them as the file does."""
     values = np.array([number(name) for name in names])
     spelled = {value: _some([name for name in names if number(name) == value]).replace(", ", "/") for value in values}
@@ -114,7 +148,7 @@ def _convert_booleans(names: list[str], indices: np.ndarray, positive: float | s
         return 2 * values[indices] - 1, f"the labels {spelled[0]} and {spelled[1]} as -1 and +1"
     wanted = number(str(positive))
     if wanted not in spelled:
-        raise ValueError(f"positive: expected one of the labels {_some(names)}, got {positive!r}")
+        return _accept_absent(names, positive, len(indices), file)
     return np.where(values[indices] == wanted, 1.0, -1.0), f"the label {spelled[wanted]} as +1, others as -1"
 
 

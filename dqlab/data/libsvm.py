@@ -8,7 +8,7 @@ import numpy as np
 
 from ..tables.cells import starts_with_error
 from .arrays import NUMBER, Arrays, convert_exponents, quote_line
-from .labels import find_label
+from .labels import convert_label
 from .readers import sparse
 
 _PAIRS = rb"(?:\s+qid:\d+)?(?:\s+\d+:" + NUMBER + rb")*"
@@ -52,7 +52,9 @@ def read(data: bytes, name: str, index_base: int | None, n_features: int | None,
     if b"qid:" in data and _QUERY.search(data):
         notes.append("without the query ids (qid)")
     X = _shift_columns(X, data, name, index_base, n_features)
-    return Arrays(X, _select_label(y, positive, name) if several else y, tuple(notes))
+    if several:
+        return Arrays(X, _select_label(y, positive), tuple(notes), np.unique(np.concatenate(y)))
+    return Arrays(X, y, tuple(notes))
 
 
 def _refuse_failed_labels(data: bytes, name: str) -> None:
@@ -128,10 +130,8 @@ def _find_line(data: bytes, X: Any, entry: int) -> int:
     return lines[int(np.searchsorted(X.indptr, entry, side="right")) - 1]
 
 
-def _select_label(rows: list[tuple[float, ...]], positive: Any, name: str) -> np.ndarray:
+def _select_label(rows: list[tuple[float, ...]], positive: float | str) -> np.ndarray:
     """`positive` for the rows that have this label, and another number for the rest."""
-    try:
-        wanted = find_label(np.unique(np.concatenate(rows)), positive)
-    except ValueError as error:
-        raise ValueError(f"{name}: {error}") from None
-    return np.array([wanted if wanted in row else wanted - 1 for row in rows])
+    wanted = convert_label(positive)
+    other = 1.0 if wanted == 0 else 0.0
+    return np.array([wanted if wanted in row else other for row in rows])

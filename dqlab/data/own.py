@@ -43,6 +43,8 @@ def read(
     positive : str or float, optional
         The label that becomes +1; all others become -1. Without it 0 and 1, 1 and 2, no and yes, false and true become -1 and +1.
         A multi-label LIBSVM file needs it: the rows that have this label become +1.
+        Give all files of a data set the same `positive`, since a file may have only one label. If no row has it, all
+        become -1, with a warning. It is an error if it differs from a label only in case or spacing.
     missing : {"raise", "drop"}
         What to do with rows that have missing values.
     separator, decimal : str, optional
@@ -90,7 +92,8 @@ def read(
     else:
         table = chosen.of_frame(found, path.name, target, drop)
     table = table.whole(path.name, missing == "drop")
-    y, done = _targets(table, path.name, positive)
+    all_labels = found.all_labels if isinstance(found, formats.Arrays) else None
+    y, done = _targets(table, path.name, positive, all_labels)
     said = [*table.said, *filter(None, [done])]
     if said:
         print(f"{path.name}: read {_listed(said)}", file=sys.stderr)
@@ -107,7 +110,9 @@ def _check(missing: str, separator: str | None, decimal: str | None) -> None:
         raise ValueError(f"separator: expected one character, such as ';', got {separator!r}")
 
 
-def _targets(table: chosen.Table, file: str, positive: str | float | None) -> tuple[np.ndarray | None, str]:
+def _targets(
+    table: chosen.Table, file: str, positive: str | float | None, all_labels: np.ndarray | None
+) -> tuple[np.ndarray | None, str]:
     """The targets as numbers, and what was done to them."""
     if table.y is None:
         if positive is not None:
@@ -115,8 +120,8 @@ def _targets(table: chosen.Table, file: str, positive: str | float | None) -> tu
         return None, ""
     try:
         if table.labels is None:
-            return labels.of_numbers(table.y, positive)
-        return labels.of_texts(table.labels, table.y.astype(np.int64), positive)
+            return labels.of_numbers(table.y, positive, file, all_labels)
+        return labels.of_texts(table.labels, table.y.astype(np.int64), positive, file)
     except ValueError as error:
         raise ValueError(f"{file}, target {table.target}: {error}") from None
 

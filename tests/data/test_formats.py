@@ -74,12 +74,12 @@ def test_one_of_several_labels_is_chosen(read):
         ("a,b\n1,2\n", {"n_features": 2}, "n_features: applies to LIBSVM files only"),
         ("1,2 1:0.5 3:1\n", {}, "line 1: a multi-label LIBSVM file"),
         ("1 1:1\n1,2 1:0.5 3:1\n", {}, "line 2: a multi-label LIBSVM file"),
-        ("1,2 1:0.5 3:1\n", {"positive": 3}, "positive: expected one of the labels 1, 2"),
+        ("1,2 1:0.5 3:1\n", {"positive": [1, 2]}, "positive: expected one of the labels 1, 2"),
         *[(COORDINATE.format(one), {}, f"line 4: '1 1 {one}'") for one in ("3,5", "3.5+102", "3.5E+", "0x1p3", "3 5")],
         (COORDINATE.format("3.5").replace("real", "integer"), {}, "line 4: '1 1 3.5' is not an entry"),
         (b"\0\0\x08\x01" + struct.pack(">I", 2) + b"\1\2", {}, "an IDX file of labels"),
         (b"\0\0\x08\x03" + struct.pack(">3I", 2, 2, 2) + bytes(7), {}, "the IDX file is truncated"),
-        ("a,ill\n1,yes\n2,no\n", {"target": "ill", "positive": "maybe"}, "expected one of the labels no, yes"),
+        ("a,ill\n1,yes\n2,no\n", {"target": "ill", "positive": "y es"}, "expected one of the labels no, yes"),
     ],
 )  # fmt: skip
 def test_the_cause_is_named(read, content, options, words):

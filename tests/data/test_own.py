@@ -92,7 +92,7 @@ def test_what_was_guessed_is_said_once(read, capsys, content, options, said):
         ("a,a\n1,2\n3,4\n", {"target": "a"}, "2 columns of clinic.csv are called 'a'; give the number, 0 or 1"),
         ("a,b\n1,ham\n3,spam\n", {"target": "b"}, "target 'b': it has the labels 'ham' and 'spam'; say which one is +1"),
         ("a,b\n1,ham\n3,ham\n", {"target": "b"}, "got 'ham' in every row"),
-        ("a,b\n1,2\n3,4\n", {"target": "b", "positive": 3}, "positive: expected one of the labels 2, 4, got 3"),
+        ("a,b\n1,B\n3,M\n", {"target": "b", "positive": "m"}, "positive: expected one of the labels B, M, got 'm'"),
         ("a,b\n1,2\n3,4\n", {"positive": 3}, "positive: clinic.csv was read without a target"),
         ("a,b\n1,2\n3,4\n", {"missing": "mean"}, "missing: expected 'raise' or 'drop'"),
         ("1 1:2\n1 3:x\n", {}, "line 2: '1 3:x': expected a label and pairs in rising order"),
