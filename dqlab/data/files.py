@@ -11,6 +11,10 @@ class DataUnavailable(OSError):
     """A data set is in no folder and cannot be downloaded."""
 
 
+class _WrongDownload(DataUnavailable, ValueError):
+    """A download has the wrong checksum. Callers may catch it as a ValueError, like that of a damaged local file."""
+
+
 class File(NamedTuple):
     """A file of a data set: its name, its checksum, and its address (None if it cannot be downloaded in this form).
 
@@ -96,5 +100,10 @@ def download(name, file):
         raise DataUnavailable(
             f"{name} is in no folder here and cannot be downloaded ({error}). Get {urls} in some other way and put it, "
             f"{place}"
+        ) from error
+    except ValueError as error:  # pooch has compared the checksums, and deleted the download
+        raise _WrongDownload(
+            f"{name} is in no folder here, and the download of {part.name} does not have the checksum {part.checksum}; "
+            f"the server may have sent an error page. Try again later, or get {urls} in some other way and put it, {place}"
         ) from error
     return file, Path(path)

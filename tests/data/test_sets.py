@@ -166,8 +166,10 @@ def test_download_is_kept_and_checked(tmp_path, monkeypatch):
         with pytest.raises(data.DataUnavailable, match="404.*as ash331.tar.gz, into .*DQLAB_DATA"):
             data.load("ash331")
         (tmp_path / "www" / "ash331.tar.gz").write_bytes(content + b"changed")
-        with pytest.raises(ValueError, match="(?i)hash|sha256"):
+        with pytest.raises(ValueError, match="(?i)hash|sha256") as caught:
             data.load("ash331")
+        assert isinstance(caught.value, data.DataUnavailable)
+        caught.match(f"get {address}/ash331.tar.gz .*as ash331.tar.gz, into .*DQLAB_DATA")
         assert not (cache / "ash331.tar.gz").exists()
         assert data.names().loc["ash331", "where"] == "to download"
         (tmp_path / "www" / "ash331.tar.gz").write_bytes(content)
