@@ -14,12 +14,17 @@ from numpy.typing import ArrayLike
 from .. import _checks
 from ..lab.threads import limit_torch_threads
 from ..problems import gradient, value
+from ..protocols import Problem
 from ..streams import stream
 
 ITERATIONS = 10_000
 RESTARTS = 3
 TOLERANCE = 1e-6  # of the initial gradient norm; the error of f* is of the order of its square
 SINGLE = 1e-3  # the same for objectives that are computed in float32
+MOST_RESCALED = 500  # coordinates: the curvature along each costs a gradient
+PROBE = 1e-9  # the step that measures a curvature; short enough for a column in the millions
+STIFF = 1e4  # a curvature that standardised columns do not reach
+IMPROVEMENT = 1e-9  # of f*; anything less may be rounding
 REMEDY = "give the problem its minimiser, or choose the metric 'loss' or 'gradient_norm'"
 
 
@@ -125,15 +130,16 @@ def _minimise(problem: Any, x: np.ndarray) -> float:
         x, exhausted = _descend(problem, x)
         minimum, slope = _evaluate(problem, x)
         if math.isfinite(minimum) and np.linalg.norm(slope) <= TOLERANCE * initial:
-            return minimum
+            return _refine_minimum(problem, x, minimum)
         if exhausted:  # a restart helps only after a failed line search
             break
     if not exhausted and math.isfinite(minimum) and np.linalg.norm(slope) <= SINGLE * initial:
         _checks.warn(
             "metric: rounding stopped the search for f* early, as it does for an objective in float32 (JAX's "
-            "default); gaps below about 1e-7 of the loss mean nothing. Use float64 for smaller ones"
+            "default); gaps below about 1e-7 of the loss mean nothing. Use float64 for smaller ones. "
+            "Unscaled columns have the same effect, with larger errors; standardise them"
         )
-        return minimum
+        return _refine_minimum(problem, x, minimum)
     raise ValueError(
         f"metric: 'gap' needs f*, but L-BFGS stopped at f = {minimum:.6g} with a gradient norm of "
         f"{np.linalg.norm(slope):.1e} ({initial:.1e} at the start). The objective may be unbounded, nonsmooth or "
@@ -141,8 +147,25 @@ def _minimise(problem: Any, x: np.ndarray) -> float:
     )
 
 
-def _descend(problem: Any, x: np.ndarray) -> tuple[np.ndarray, bool]:
-    """Where L-BFGS stops, and whether it has used all its iterations."""
+def _refine_minimum(problem: Problem, x: np.ndarray, minimum: float) -> float:
+    """Continue in rescaled coordinates: one large column dominates the gradient's norm, and hides the others."""
+    if x.size > MOST_RESCALED:
+        return minimum
+    slope = _evaluate(problem, x)[1]
+    try:
+        changes = [_evaluate(problem, x + PROBE * axis)[1][j] - slope[j] for j, axis in enumerate(np.eye(x.size))]
+    except (ValueError, ArithmeticError):  # x is at the edge of the objective's domain
+        return minimum
+    curvatures = np.abs(changes) / PROBE
+    if not STIFF < curvatures.max() < math.inf:
+        return minimum
+    x, _ = _descend(problem, x, 1 / np.sqrt(np.maximum(curvatures, 1.0)))
+    refined = _evaluate(problem, x)[0]
+    return refined if refined < minimum - IMPROVEMENT * abs(minimum) else minimum
+
+
+def _descend(problem: Any, x: np.ndarray, units: np.ndarray | float = 1.0) -> tuple[np.ndarray, bool]:
+    """Where L-BFGS stops in the coordinates x / units, and whether it has used all its iterations."""
     from scipy.optimize import minimize
 
     options = {"maxiter": ITERATIONS, "maxfun": 2 * ITERATIONS, "maxcor": 30, "ftol": 0.0, "gtol": 0.0}
@@ -155,17 +178,17 @@ def _descend(problem: Any, x: np.ndarray) -> tuple[np.ndarray, bool]:
         if not np.isfinite(point).all():
             return _evaluate(problem, point)
         with contextlib.suppress(ValueError, ArithmeticError):  # as from math.log, or a Cholesky factorisation
-            loss, slope = _evaluate(problem, point)
+            loss, slope = _evaluate(problem, point * units)
             if _is_finite(loss, slope):
-                return loss, slope
+                return loss, slope * units
         return penalty, np.zeros(point.size)
 
     def remember(point: np.ndarray) -> None:
         # On separable data f underflows to 0, after which the solver's iterates are NaN.
         nonlocal last
-        last = point.copy() if np.isfinite(point).all() else last
+        last = point * units if np.isfinite(point).all() else last
 
-    found = minimize(evaluate, x, jac=True, method="L-BFGS-B", callback=remember, options=options)
+    found = minimize(evaluate, x / units, jac=True, method="L-BFGS-B", callback=remember, options=options)
     return last, found.status == 1
 
 

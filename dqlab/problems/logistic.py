@@ -1,16 +1,20 @@
 """Logistic regression with an l2 penalty: f(x) = mean_i log(1 + exp(-y_i <a_i, x>)) + ridge |x|^2 / 2."""
 
 import math
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 
 from .. import _checks
 from .least_squares import extreme_singular_values
-from .newton import newton
+from .newton import newton, refine_minimiser
 from .own import problem
 from .rows import add_mean_slope, checked_labels, csr, mean_loss, sparse_rows
 from .verbs import Smooth
+
+if TYPE_CHECKING:
+    from scipy.sparse import csr_array
+    from scipy.sparse.linalg import LinearOperator
 
 
 class LogisticLoss:
@@ -86,22 +90,28 @@ def slope_of_all(A, y, x):
     return -(A.T @ (y / (1 + np.exp(np.clip(y * (A @ x), -700, 700))))) / A.shape[0]
 
 
-def logistic_minimiser(A, y, ridge):
-    """The minimiser, and the gradient there, of a dense or a sparse A."""
+def build_hessian(A: "np.ndarray | csr_array", ridge: float, x: np.ndarray) -> "np.ndarray | LinearOperator":
+    """Return the Hessian of f at x; an operator if there are many columns."""
     from scipy.sparse.linalg import LinearOperator
 
     m, n = A.shape
+    p = 1 / (1 + np.exp(np.clip(-(A @ x), -700, 700)))
+    weight = p * (1 - p) / m
+    if n > 1000:
+        return LinearOperator((n, n), matvec=lambda v: A.T @ (weight * (A @ v)) + ridge * v)
+    gram = (A.T * weight) @ A if isinstance(A, np.ndarray) else (A.T @ A.multiply(weight[:, None])).toarray()
+    return gram + ridge * np.eye(n)
+
+
+def logistic_minimiser(A, y, ridge):
+    """The minimiser, and the gradient there, of a dense or a sparse A."""
 
     def slope(x):
         return slope_of_all(A, y, x) + ridge * x
 
     def hessian(x):
-        p = 1 / (1 + np.exp(np.clip(-(A @ x), -700, 700)))
-        weight = p * (1 - p) / m
-        if n > 1000:
-            return LinearOperator((n, n), matvec=lambda v: A.T @ (weight * (A @ v)) + ridge * v)
-        gram = (A.T * weight) @ A if isinstance(A, np.ndarray) else (A.T @ A.multiply(weight[:, None])).toarray()
-        return gram + ridge * np.eye(n)
+        return build_hessian(A, ridge, x)
 
-    x = newton(slope, np.zeros(n), hessian)
+    x = newton(slope, np.zeros(A.shape[1]), hessian)
+    x = refine_minimiser(slope, x, ridge, hessian)
     return x, slope(x)

@@ -1,5 +1,7 @@
 """The mean of K workers' objectives, equation (59) of Lin et al."""
 
+import functools
+import operator
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
@@ -13,9 +15,11 @@ from ..streams import key
 from .decentralised import MeanOfWorkers
 from .decorator import problem as own_problem
 from .least_squares import LeastSquares
+from .logistic import Logistic, build_hessian
 from .minimiser import read_minimiser
-from .newton import newton
+from .newton import newton, refine_minimiser
 from .own import problem
+from .rows import SparseRows
 from .verbs import Smooth, gradient, value
 
 SAME = 1e-10  # minimisers within this relative distance are one, (62): what rounding leaves of equality
@@ -228,4 +232,17 @@ def _minimiser(problems, mu):
         x = np.linalg.solve(_mean([p.gram for p in problems]), _mean([p.moment for p in problems]))
         return x if np.isfinite(x).all() else start
     x = newton(lambda x: _mean([gradient(p, x) for p in problems]), start)
+    if type(problems[0]) is Logistic:
+        x = _refine_logistic(problems, x, mu)
     return x if _is_stationary(problems, x) else np.empty(0)
+
+
+def _refine_logistic(problems: tuple[Logistic, ...], x: np.ndarray, mu: float) -> np.ndarray:
+    """Continue with exact Hessians: differences of gradients are too rough for unscaled columns."""
+    terms = [(SparseRows(p.data, p.indices, p.indptr, p.dim).matrix(), p.ridge) for p in problems]
+    return refine_minimiser(
+        lambda x: np.sum([gradient(p, x) for p in problems], axis=0),
+        x,
+        mu * len(problems),
+        lambda x: functools.reduce(operator.add, (build_hessian(A, ridge, x) for A, ridge in terms)),
+    )

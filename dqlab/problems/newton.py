@@ -1,9 +1,21 @@
 """Newton's method for the minimisers that no formula gives."""
 
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
 import numpy as np
+
+from .. import _checks
+from ..protocols import Vector
+
+if TYPE_CHECKING:
+    from scipy.sparse.linalg import LinearOperator
 
 SETTLED = 1e-8  # once the gradient is by this factor smaller than at the start, only rounding stops it from shrinking
 CERTIFIED = 1e-8  # how far from the minimiser the point found may be, by |gradient| / mu, over 1 + |x|
+CONVERGED = 1e-7  # the length of a Newton step, over 1 + |x|, that is not worth taking
+REFINEMENTS = 100
+SHORTEST = 1e-12  # fraction of a Newton step
 
 
 def newton(slope, x, hessian=None):
@@ -36,6 +48,36 @@ def newton(slope, x, hessian=None):
                 return x
         x = x - share * direction
         g = slope(x)
+    return x
+
+
+def refine_minimiser(
+    slope: Callable[[Vector], Vector], x: Vector, mu: float, hessian: "Callable[[Vector], np.ndarray | LinearOperator]"
+) -> Vector:
+    """Continue from the result of `newton` until the Newton step vanishes, or warn. An accurate x is returned as it is.
+
+    On unscaled columns a good step can lengthen the gradient, which stops `newton`. These steps only have to lower f.
+    """
+    from scipy.sparse.linalg import cg
+
+    for _ in range(REFINEMENTS):
+        g = slope(x)
+        size = 1 + np.linalg.norm(x)
+        if np.linalg.norm(g) <= CERTIFIED * mu * size:
+            return x
+        H = hessian(x)
+        step = np.linalg.solve(H, g) if isinstance(H, np.ndarray) else cg(H, g, rtol=1e-12)[0]
+        if np.linalg.norm(step) <= CONVERGED * size:
+            return x
+        fraction = 1.0
+        # By convexity, the slopes at the middle and at the end of a step bound the change of f.
+        while fraction > SHORTEST and (slope(x - fraction / 2 * step) + slope(x - fraction * step)) @ step < 0:
+            fraction /= 2
+        x = x - fraction * step
+    _checks.warn(
+        "minimiser: Newton's method has not converged, so distances and gaps may be wrong; "
+        "standardise the columns, or raise the penalty"
+    )
     return x
 
 
