@@ -94,6 +94,7 @@ def compare(
         nor its minimiser, "gap" computes f* by L-BFGS, from the entries' ``x0``. The default is the gap for stochastic
         oracles, the loss for methods with an l1 penalty (which it includes), the distance if the minimiser is known,
         and otherwise the gap if f* is known, or else the loss. The result's ``metric`` says which.
+        For an oracle without a certified minimum, the loss replaces the gap.
         A function of the iterate, such as an accuracy, is evaluated at every step if it has a `target`; otherwise at
         the first 100 steps, and then at steps 2 % apart. The option ``record`` overrides both.
         Of several metrics, the first tunes and ranks. The others are evaluated in the reported trials only, and are
@@ -219,6 +220,8 @@ def compare(
         common["metric"] = {name: own_metric}
     elif name or _can_draw(example):
         name = metrics.choose_metric(name or None, entries, example())
+        if others.get(name) == name:  # the loss has replaced the gap
+            del others[name]
         common |= _parametrise_metric(name, entries, example(), drawn_by)
     reported = common | _parametrise_others(tuple(others.items()), entries, example, drawn_by)
     if own_metric is not None and target is None:
@@ -298,6 +301,8 @@ def _parametrise_metric(
     metric: str, entries: Mapping[str, Entry], example: Problem, stream: TrialStream | None
 ) -> dict[str, object]:
     """The parameters of the sweep that select the metric; `stream` has drawn the example, if it was drawn."""
+    if metrics.is_uncertified(example):  # other trials may draw a certified oracle, whose default is the gap
+        return {"metric": [metric]}
     # Stores that were written before there was a choice have no parameter for it.
     if all(metrics.default_metric([entry], example) == metric for entry in entries.values()):
         return {}
@@ -317,6 +322,9 @@ def _parametrise_others(
     others: Others, entries: Mapping[str, Entry], example: Callable[[], Problem], stream: TrialStream | None
 ) -> dict[str, object]:
     """The parameters that add the metrics after the first."""
+    if ("gap", "gap") in others and metrics.is_uncertified(example()):
+        _checks.warn("metric: the oracle does not know its minimum, so 'gap' is left out")
+        others = tuple(pair for pair in others if pair != ("gap", "gap"))
     if not others:
         return {}
     parameters: dict[str, object] = {"others": {", ".join(dict(others)): others}}

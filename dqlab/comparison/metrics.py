@@ -11,6 +11,7 @@ import numpy as np
 
 from .. import _checks
 from ..problems import gradient, query, value
+from ..protocols import Problem
 from .entries import Entry, find_function, set_option
 
 if TYPE_CHECKING:
@@ -37,6 +38,11 @@ def knows_minimiser(problem: Any) -> bool:
 def knows_minimum(problem: Any) -> bool:
     """Whether f* is available without a solver."""
     return _stored_minimum(problem) is not None or knows_minimiser(problem)
+
+
+def is_uncertified(problem: Problem) -> bool:
+    """Whether this is an oracle whose f* is unknown, and cannot be computed for lack of exact gradients."""
+    return query.has(problem) and not gradient.has(problem) and not knows_minimum(problem)
 
 
 def _stored_minimum(problem: Any) -> float | None:
@@ -75,8 +81,13 @@ def default_metric(entries: Collection[Entry], problem: Any) -> str:
 def choose_metric(metric: str | None, entries: Mapping[str, Entry], problem: Any) -> str:
     """The metric of a comparison, after a check that the problem and every entry have it."""
     chosen = default_metric(entries.values(), problem) if metric is None else _checks.choice(metric, "metric", METRICS)
+    if metric == "gap" and is_uncertified(problem):
+        _checks.warn("metric: the oracle does not know its minimum, so 'loss' replaces 'gap'")
+        chosen = "loss"
     _check_problem(chosen, problem)
     _check_entries(chosen, entries, strict=metric is not None)
+    if is_uncertified(problem):  # there is no other metric to suggest
+        return chosen
     if metric is None and not knows_minimiser(problem) and not any(map(_is_proximal, entries.values())):
         others = " or ".join(repr(name) for name in METRICS[1:] if name != chosen)
         _checks.warn(
@@ -86,6 +97,8 @@ def choose_metric(metric: str | None, entries: Mapping[str, Entry], problem: Any
 
 
 def _check_problem(metric: str, problem: Any) -> None:
+    if metric != "loss" and is_uncertified(problem):
+        raise ValueError(f"metric: {metric!r} is unknown for an oracle without a certified minimum; choose 'loss'")
     if metric == "distance" and not knows_minimiser(problem):
         raise ValueError(
             "metric: 'distance' needs the minimiser, which the problem does not know; "
@@ -135,6 +148,8 @@ def request_history(entry: Entry, metric: str) -> Entry:
 
 def read_history(finished: Any, metric: str, problem: Any, minimum: float | None = None) -> np.ndarray:
     """The metric at the recorded steps of a run; `minimum` is f*, if the problem does not know it."""
+    if is_uncertified(problem):  # only the problem of the first trial has been checked
+        _check_problem(metric, problem)
     if metric == "gap" and hasattr(finished, "gaps"):
         return np.asarray(finished.gaps)
     loss = "objective" if hasattr(finished, "objective") else "loss"
@@ -176,7 +191,9 @@ def read_metric(frame: Any) -> str | None:
     """The one metric of a frame of trials; None if none is recorded."""
     found = sorted(frame["metric"].dropna().unique()) if "metric" in frame else []
     if len(found) > 1:
-        raise ValueError(f"metric: the trials used {' and '.join(map(repr, found))}; name one that every problem has")
+        raise ValueError(
+            f"metric: the trials used {' and '.join(map(repr, found))}; name one that every problem has, such as 'loss'"
+        )
     return str(found[0]) if found else None
 
 

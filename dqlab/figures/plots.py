@@ -69,6 +69,7 @@ def convergence(
     bounds : mapping, optional
         Theory: a label and a curve, either values for iterations 0, 1, ... or a pair ``(x, y)``.
     quantity : {"distance", "loss"}
+        The loss replaces the distance if the minimiser of a run is unknown.
     floor : float
         Values below it are not drawn: rounding errors, not convergence.
     title : str, optional
@@ -97,6 +98,8 @@ def convergence(
         raise ValueError(f"against must be one of {', '.join(_AXIS)}, not {against!r}")
     if quantity not in _QUANTITY:
         raise ValueError(f"quantity must be one of {', '.join(_QUANTITY)}, not {quantity!r}")
+    if quantity == "distance" and any(_has_only_loss(run) for run in runs):
+        quantity = "loss"
     figure, axes = canvas()
     taken: set[Line] = set()
     drawn: list[tuple[str, Any]] = []
@@ -123,6 +126,13 @@ def convergence(
         _plain_ticks(axes, against)
         _name_curves(figure, axes, drawn)
     return figure
+
+
+def _has_only_loss(run: object) -> bool:
+    """Whether a run has recorded its loss, and its distances are NaN for lack of a minimiser."""
+    distance = np.asarray(getattr(run, "distance", ()), dtype=float)
+    is_unknown = distance.size > 0 and bool(np.isnan(distance).all())
+    return is_unknown and np.size(getattr(run, "loss", ())) > 0
 
 
 def rate_curve(

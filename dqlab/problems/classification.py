@@ -8,7 +8,7 @@ import numpy as np
 from .certified import certified_minimum, certified_smooth_minimum, largest_singular_value
 from .logistic import LogisticLoss, slope_of_all
 from .lp_ball import LpBall, checked_order, conjugate
-from .oracles import Oracle, scale_and_bound, with_minimum
+from .oracles import Oracle, scale_and_bound, search_minimiser, with_minimum
 from .own import problem
 from .rows import add_row, checked_labels, csr, mean_loss, row_times, slope, sparse_rows
 
@@ -41,13 +41,20 @@ class Classification(Oracle):
         bound : float, optional
             B: A is multiplied by one number, so that max_i |a_i|_q is B. Left out, it stays as it is.
         accuracy : float
-            How far above the true minimum `minimum` may be: see ``certified_minimum`` and ``certified_smooth_minimum``.
+            How far above the true minimum `minimum` may be, over |A| radius / sqrt(m) for the hinge loss, |A| the largest
+            singular value, and over B radius for the logistic loss.
+            Whatever its value, the error is at most 0.1 % of `minimum`, or 1e-5 f(0) for a minimum near 0.
+
+        Notes
+        -----
+        If the minimum cannot be certified, as is common with unscaled columns, there is a warning. The oracle works, but
+        `minimum` is NaN and `minimiser` is empty. Plots and comparisons then use the loss in place of the gap.
         """
         A, p = csr(A), checked_order(p, "p")
         y = checked_labels(y, A.shape[0])
         scale, bound = scale_and_bound(row_norms(A, conjugate(p)), bound)
         A, domain = A * scale, LpBall(p if order is None else order, radius, A.shape[1])
-        x = cls._minimiser(A.multiply(y[:, None]).tocsr(), domain, bound, accuracy)
+        x = search_minimiser(lambda: cls._minimiser(A.multiply(y[:, None]).tocsr(), domain, bound, accuracy))
         return with_minimum(cls(A.data, A.indices, A.indptr, y, p, bound, domain, 0.0, x))
 
     def value(self, x):
@@ -111,7 +118,9 @@ class LogisticOracle(LogisticLoss, Classification, _Fields):
             return float(np.logaddexp(0, -(rows @ x)).mean())
 
         smoothness = largest_singular_value(rows) ** 2 / (4 * rows.shape[0])
-        return certified_smooth_minimum(loss, lambda x: slope_of_all(rows, 1.0, x), smoothness, domain, bound, accuracy)
+        return certified_smooth_minimum(
+            loss, lambda x: slope_of_all(rows, 1.0, x), smoothness, domain, bound, accuracy, least=0.0
+        )
 
 
 def row_norms(A, q):

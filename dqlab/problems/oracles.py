@@ -6,17 +6,19 @@ An oracle is a noun with
     bound          B: |g|_q <= B surely, or E|g|_q**2 <= B**2
     surely         which of the two: True for an almost surely bounded oracle (Definition 2.1), False for a mean-square bounded one
     domain         an LpBall
-    minimum        min f over the domain
-    minimiser      a point of the domain at which f attains it
+    minimum        min f over the domain; NaN if it is unknown
+    minimiser      a point of the domain at which f attains it; empty if it is unknown
 
 and two verbs, ``query(oracle, x, rng)`` and ``value(oracle, x)``. D = oracle.domain.diameter(oracle.p).
 """
 
+from collections.abc import Callable
 from typing import NamedTuple
 
 import numpy as np
 
 from .. import _checks
+from ._bracket import NoCertificate
 from .certified import certified_minimum
 from .lp_ball import LpBall, checked_order, conjugate
 from .own import problem
@@ -109,12 +111,19 @@ class AbsoluteRegression(Oracle, _Fields):
             B: A and b are multiplied by one number, so that max_i |a_i|_q is B. Left out, they stay as they are.
         accuracy : float
             How far above the true minimum `minimum` may be, over |A| radius / sqrt(m), |A| the largest singular value.
+            Whatever its value, the error is at most 0.1 % of `minimum`, or 1e-5 f(0) for a minimum near 0.
+
+        Notes
+        -----
+        If the minimum cannot be certified, as is common with unscaled columns, there is a warning. The oracle works, but
+        `minimum` is NaN and `minimiser` is empty. Plots and comparisons then use the loss in place of the gap.
         """
         A, p = _checks.matrix(A, "A"), checked_order(p, "p")
         b = _checks.vector(b, "b", A.shape[0]).astype(np.float64)
         scale, bound = scale_and_bound(np.linalg.norm(A, conjugate(p), axis=1), bound)
         A, b, domain = A * scale, b * scale, LpBall(p if order is None else order, radius, A.shape[1])
-        return with_minimum(cls(A, b, p, bound, domain, 0.0, certified_minimum(A, b, -1.0, 1.0, domain, accuracy)[0]))
+        x = search_minimiser(lambda: certified_minimum(A, b, -1.0, 1.0, domain, accuracy)[0])
+        return with_minimum(cls(A, b, p, bound, domain, 0.0, x))
 
     def query(self, x, rng):
         i = rng.integers(0, self.b.size)
@@ -125,8 +134,19 @@ class AbsoluteRegression(Oracle, _Fields):
         return np.abs(np.dot(self.A, x) - self.b).mean()
 
 
+def search_minimiser(solve: Callable[[], np.ndarray]) -> np.ndarray:
+    """Return the certified minimiser, or warn and return an empty array: a method's steps do not need it."""
+    try:
+        return solve()
+    except NoCertificate as error:
+        _checks.warn(f"{error}. The oracle works, but its minimum and all gaps are NaN; plots and tuning use the loss")
+        return np.empty(0)
+
+
 def with_minimum(oracle):
-    """The oracle with the value at its minimiser."""
+    """The oracle with the value at its minimiser, or NaN if that is unknown."""
+    if not oracle.minimiser.size:
+        return oracle._replace(minimum=np.nan)
     return oracle._replace(minimum=value(oracle, oracle.minimiser))
 
 

@@ -2,7 +2,7 @@
 
 import math
 from dataclasses import dataclass
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple, cast
 
 import numpy as np
 
@@ -15,6 +15,7 @@ from ...problems.oracles import checked_point
 from ...quantizers import Identity, domain, second_moment_bound, stretch
 from ...streams import stream
 from .execution import gather_run, price_link, run_loop
+from .histories import HasSteps, is_metric
 from .options.controls import read_spaced_record, refuse_slope
 from .options.setting import Setting
 from .run import Run
@@ -22,6 +23,9 @@ from .traces import measure, observe
 from .transport.channels import open_channel
 from .transport.keys import DRAWN
 from .transport.wire import build_wire
+
+if TYPE_CHECKING:
+    from matplotlib.axes import Axes
 
 ATTRIBUTES = ("dim", "p", "bound", "domain", "minimum", "minimiser", "surely")
 
@@ -42,7 +46,7 @@ class AveragedRun(Run):
     average : array, shape (n,)
         The mean of x_0, ..., x_{T-1}: the answer.
     minimum : float
-        f*.
+        f*. If the oracle does not know it, this and the gaps are NaN, and the run prints and plots its loss.
 
     Examples
     --------
@@ -72,8 +76,26 @@ class AveragedRun(Run):
         """f(average) - f* at the end."""
         return float(self.loss[-1] - self.minimum)
 
+    def plot(
+        self,
+        what: str = "distance",
+        against: str = "bits",
+        ax: "Axes | None" = None,
+        *,
+        minimum: float | None = None,
+        **style: object,
+    ) -> "Axes":
+        """Draw a history as `Run.plot` does, but the loss in place of a distance or gap that is unknown."""
+        lacks_distance = what == "distance" and np.isnan(self.distance).all()
+        lacks_gap = what in ("gap", "gaps") and math.isnan(self.minimum)
+        is_given = minimum is not None or is_metric(cast(HasSteps, self), what)
+        if (lacks_distance or lacks_gap) and not is_given:
+            what = "loss"
+        return super().plot(what, against, ax, minimum=minimum, **style)
+
     def __repr__(self):
-        return f"AveragedRun({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up, gap {self.gap:.3g})"
+        result = f"loss {self.loss[-1]:.3g}" if math.isnan(self.minimum) else f"gap {self.gap:.3g}"
+        return f"AveragedRun({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up, {result})"
 
 
 class AveragedTrace(NamedTuple):
