@@ -12,6 +12,7 @@ from numba.core import event
 
 import dqlab as dq
 from dqlab._jit import features
+from dqlab._jit.edits import survey
 from dqlab._jit.edits.check import Check
 from tests.jit.test_user_cache import run_script
 
@@ -164,9 +165,10 @@ def test_without_private_names_an_edit_is_refused_by_name(cell, monkeypatch):
 
 
 def test_equal_values_and_a_pickled_class_are_no_edits(cell):
-    values = "F = float('1'); N = float('nan'); A = np.ones(200_000)"  # the large array rules out the disk cache
+    values = "F = float('1'); N = float('nan'); A = A[:]; B = np.ones(4)[::2]"
+    cell("A = np.ones(200_000)")  # the large array rules out the disk cache
     cell(values)
-    mine = define_problem(cell, "F * A[0] * (N != N)")
+    mine = define_problem(cell, "F * A[0] * B[0] * (N != N)")
     dq.problems.value(mine, X)
     cell(f"{values}; del Mine")  # so that it is pickled by value
     pickle.loads(cloudpickle.dumps(mine))
@@ -176,6 +178,32 @@ def test_equal_values_and_a_pickled_class_are_no_edits(cell):
     cell("F = 2.0")
     with ThreadPoolExecutor(4) as pool:
         assert set(pool.map(dq.problems.value, [mine] * 8, [X] * 8)) == {2}
+
+
+@pytest.mark.parametrize("array", ["np.ones(200_000)", "np.ones(400_000)[::2]"])
+@pytest.mark.parametrize("decorator", ["dq.jit", "register_jitable"])
+def test_a_large_array_that_is_loaded_again_is_compiled_once_and_never_compared(cell, monkeypatch, array, decorator):
+    read = cell(f"A = {array}; g = {decorator}(lambda: A[1]); f = dq.jit(lambda: g())").f
+    read()
+    copied = []
+    monkeypatch.setattr(survey, "_copy_content", copied.append)
+    cell(f"A = {array}")
+    assert read() == 1
+    cell("A[1] = 2")
+    with event.install_recorder("numba:compile") as recorder:
+        assert read() == 2
+    assert not recorder.buffer
+    assert not copied
+
+
+def test_a_property_that_arrives_with_a_copy_of_its_large_array_is_no_edit(cell):
+    mine = define_problem(cell, "A[0]")
+    cell("A = np.ones(200_000); Mine.minimiser = property(lambda self: A[:1]); del Mine")
+    dq.problems.value(mine, X)
+    pickle.loads(cloudpickle.dumps(mine))  # as in a worker, with every cell
+    with event.install_recorder("numba:compile") as recorder:
+        assert dq.problems.value(mine, X) == 1
+    assert not recorder.buffer
 
 
 def test_a_compiled_function_can_still_be_pickled(cell):

@@ -38,7 +38,7 @@ class Survey:
         self.overloads: list[FunctionType] = []
         self.seen: dict[int, object] = {}  # the values are stored, so that no others get their ids
         self._is_compiling = is_compiling
-        self._open: list[object] = []  # the functions that are being read into a token; they may be recursive
+        self._open: list[FunctionType] = []  # those that are being read into a token; they may be recursive
 
     def visit(self, values: Iterable[Any]) -> None:
         """Read the units that these values lead to, callees before their callers."""
@@ -204,7 +204,8 @@ class Survey:
         if array.nbytes <= LARGEST_CONSTANT and array.flags.forc:
             return isinstance(array, np.generic), self._freeze_content(array)
         self.reads.expect(lambda: False)  # only the stored reading knows which array the machine code points to
-        return array.dtype, array.shape, array.strides, _Address(array)
+        namespace = self._open[-1].__globals__ if self._open else None
+        return array.dtype, array.shape, array.strides, _Address(array, namespace)
 
     def _freeze_content(self, data: object) -> object:
         content = _copy_content(data)
@@ -236,18 +237,33 @@ class Survey:
 
 
 class _Address:
-    """An array whose address numba compiles, so that machine code sees changes in place and needs it to stay alive."""
+    """An array whose address numba compiles, so that machine code sees changes in place and needs it to stay alive.
 
-    def __init__(self, array: np.ndarray) -> None:
+    An equal array elsewhere can stand in for it only if both are compared in every call. A large one therefore counts
+    as an edit. The exception is a copy that came with its reader, a plain function whose globals are `namespace`: a
+    worker gets new copies of a class's properties with every cell, and must not compile for each.
+    """
+
+    def __init__(self, array: np.ndarray, namespace: dict[str, object] | None) -> None:
+        self._namespace = namespace
         self._array = array
         self._address = array.ctypes.data
 
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, _Address):
             return False
-        if self._array is other._array:
-            return self._address == other._address  # `resize` moves the data
-        return self._array.tobytes() == other._array.tobytes()  # a worker gets an equal copy with every cell
+        if self._address == other._address:
+            return True
+        if self._array is other._array:  # `resize` has moved the data
+            return False
+        if self._array.nbytes > LARGEST_CONSTANT and not self._has_copied_reader(other):
+            return False
+        return _copy_content(self._array) == _copy_content(other._array)
+
+    def _has_copied_reader(self, other: "_Address") -> bool:
+        if self._namespace is None or other._namespace is None:
+            return False
+        return self._namespace is not other._namespace
 
 
 def _copy_content(data: object) -> object:
