@@ -171,7 +171,7 @@ def sweep(trial, grid, trials, seed, store=None, backend=None, jobs=None, progre
         "cells": [params for params, _ in cells],
     }
     if store is None:
-        describer = Describer()
+        describer = Describer(with_former=False)
         meta = request | _describe_code(describer, describer.fingerprint, trial, objects)
         shared = None
         if backend not in _IN_PROCESS:

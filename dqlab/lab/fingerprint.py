@@ -118,6 +118,12 @@ def compute_digests(subject: object, search: object = None, verbs: list | None =
     )
 
 
+def digest_code(subject: object, verbs: list | None = None) -> str:
+    """The `fingerprint` without the data: arrays, long containers and other objects count by their types alone."""
+    trace = _Trace(_NoSearch(), verbs, reads_data=False)
+    return _hash(part for part in _parts(subject, trace) if not isinstance(part, _Choice))
+
+
 def _hash(parts):
     digest = hashlib.blake2b(digest_size=16)
     for part in parts:
@@ -141,15 +147,30 @@ class _NoSearch:
         pass
 
 
+# `digest_code` reads this many items of containers in all: enough for defaults and tables of functions, not for data.
+_MOST_SETTINGS = 100
+
+
 class _Trace:
     """The objects that a fingerprint has visited, to break cycles. References are kept so that no id is used twice."""
 
-    def __init__(self, search, verbs):
+    def __init__(self, search, verbs, reads_data=True):
         self.search = search
+        self.reads_data = reads_data
+        self._items_left = _MOST_SETTINGS
         self._verbs = verbs
         self.seen = {}
         self.choices = {}
         self.definitions = {}
+
+    def admit_items(self, count: int) -> bool:
+        """Whether to look into a container of this length."""
+        if self.reads_data:
+            return True
+        if count > self._items_left:
+            return False
+        self._items_left -= count
+        return True
 
     def name_choice(self, subject):
         """Its name, and a number that tells it from others of that name. The module is left out, since it may move."""
@@ -184,6 +205,8 @@ def _parts(subject, trace, is_value=True):
     """The texts that identify `subject`; `is_value` is false for a definition that code refers to by its own name."""
     if isinstance(subject, (tuple, list, dict)) and type(subject).__module__ == "builtins":
         yield _Data(f"{type(subject).__name__} {len(subject)}")
+        if not trace.admit_items(len(subject)):
+            return
         for item in subject.items() if isinstance(subject, dict) else subject:
             yield from _parts(item, trace)
         return
@@ -222,6 +245,8 @@ def _parts(subject, trace, is_value=True):
         yield from _class_parts(subject, trace)
     elif is_verb(subject):
         yield from _parts((subject._stub, list(subject._kernels.items())), trace)
+    elif not trace.reads_data and not isinstance(subject, (tuple, int, float, str, np.number, type(None))):
+        yield from _parts(type(subject), trace)
     elif _holds_tensors(subject):
         yield from _holder_parts(subject, trace)
     else:

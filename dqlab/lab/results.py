@@ -33,7 +33,8 @@ class Sweep:
     frame : pandas.DataFrame
         One row per outcome: parameters, ``trial``, outputs; ordered by the grid, then by the trial.
     meta : dict
-        Seed, trials, parameters, the trial's name and the digest of its code, versions.
+        Seed, trials, parameters, the trial's name and the digest of its code, versions. Digests cover arrays and other
+        data only if the sweep has a store.
     failures : list of Failure
         The cells that raised, in the same order.
     """

@@ -97,7 +97,7 @@ def test_an_edited_file_gives_the_files_of_a_fresh_run(race):
     race.write_text(RACE.replace("1_200", "2_400"))
     refused = " ".join(said("run", race, "--out", "out", "--resume", "--changed", "refuse", code=2).split())
     assert "name another folder with --out" in refused and "leave out --changed" in refused
-    assert "0 of 4 runs reused, 4 computed (changed: budget)" in said(
+    assert "0 of 4 runs reused, 4 to compute (changed: budget)" in said(
         "run", race, "--out", "out", "--resume", "--changed", "keep"
     )
     said("run", race, "--out", "fresh")

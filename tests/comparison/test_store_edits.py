@@ -5,6 +5,7 @@ import random
 import signal
 import subprocess
 import sys
+from typing import NamedTuple
 
 import pandas as pd
 import pytest
@@ -147,14 +148,14 @@ def test_one_line_says_what_runs_again_and_why(tmp_path, capsys):
     two = {"SGD": "SGD", "mine": "mine"}
     first = compare(START | {"labels": two}, store=tmp_path)
     capsys.readouterr()
-    assert tell() == "16 of 32 runs reused, 16 computed (12 tuning; 2 new: 'heavy'; 2 new: 'top')"
-    assert tell(trials=3) == "32 of 36 runs reused, 4 computed (more trials)"
+    assert tell() == "16 of 32 runs reused, 16 to compute (12 tuning; 2 new: 'heavy'; 2 new: 'top')"
+    assert tell(trials=3) == "32 of 36 runs reused, 4 to compute (more trials)"
     assert (
         tell(k=3)
-        == "24 of 32 runs reused, 8 computed (6 tuning; 2 changed: the parameters or data of the method 'top')"
+        == "24 of 32 runs reused, 8 to compute (6 tuning; 2 changed: the parameters or data of the method 'top')"
     )
     assert tell("keep", factor=0.5) == "24 of 32 runs reused, 8 kept from other code (changed: the code of shrink)"
-    assert tell(factor=0.5) == "24 of 32 runs reused, 8 computed (changed: the code of shrink)"
+    assert tell(factor=0.5) == "24 of 32 runs reused, 8 to compute (changed: the code of shrink)"
     assert tell() == "32 of 32 runs reused"
     assert_same(Comparison.read(tmp_path / "history" / "1"), first)
 
@@ -170,15 +171,32 @@ def test_a_comparison_on_links_reuses_the_search_of_the_other_entries(tmp_path, 
     pd.testing.assert_frame_equal(resumed.standings(), compare(state, **rules).standings(), check_exact=True)
 
 
+@dq.method(compiled=False)
+class Subgradient(NamedTuple):
+    """A class that runs on an oracle. Its default metric is the distance."""
+
+    stepsize: float
+
+    def first(self, problem, x0):
+        return (x0,)
+
+    def step(self, problem, t, state, wire):
+        subgradient = dq.problems.query(problem, state[0], wire.samples)
+        return (state[0] - self.stepsize * dq.transmit(wire, t, subgradient),)
+
+
 def test_another_entry_s_default_metric_costs_no_run(tmp_path, runs):
     problem = dq.problems.AbsoluteRegression.planted(dq.stream(0, "problem"), dim=4, p=2)
     rules = {"unit": "steps", "metric": "gap", "trials": 1, "progress": False}
     methods = {"its default is the gap": "psgd"}
     dq.compare(methods, problem, 5, store=tmp_path, **rules)
     runs.clear()
-    methods["plain"] = ("SGD", None, {"stepsize": 0.05})
+    methods["plain"] = (Subgradient, None, {"stepsize": 0.05})
     resumed = dq.compare(methods, problem, 5, store=tmp_path, **rules)
-    assert [run[0] for run in runs] == ["SGD"]
+    assert [run[0] for run in runs] == ["Subgradient"]
+    assert not resumed.sweep.failures
+    assert set(resumed.table().index) == set(methods)
+    assert "metric" in resumed.sweep.meta["parameters"], "the entries must differ in their defaults"
     assert_same(resumed, dq.compare(methods, problem, 5, **rules))
 
 

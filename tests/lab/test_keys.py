@@ -111,5 +111,5 @@ def test_keep_takes_from_format_3_only_the_cells_with_complete_keys(tmp_path, mo
     monkeypatch.setattr(sys, "argv", ["", str(store)])
     result = runpy.run_path(str(folder / "program.py"), run_name="__main__")["result"]
     assert result.frame.y.tolist() == [1, 2, 3, 4, 5, 6]
-    assert "4 computed (not found among the cells of dqlab 0.7.0)" in capsys.readouterr().err
+    assert "4 to compute (not found among the cells of dqlab 0.7.0)" in capsys.readouterr().err
     assert Sweep.read(store / "history" / "1").frame.y.tolist() == [1, 2, 3, 3, 5, 5]

@@ -210,7 +210,7 @@ def test_an_upgrade_of_dqlab_matters_where_the_trial_reaches_it(project, library
     monkeypatch.setattr(keys, "versions", lambda: old | {"dqlab": "99.0"})
     run(trials=2)
     assert (
-        f"0 of 2 runs reused, 2 computed (changed: dqlab ({old['dqlab']} there, 99.0 now))" in capsys.readouterr().err
+        f"0 of 2 runs reused, 2 to compute (changed: dqlab ({old['dqlab']} there, 99.0 now))" in capsys.readouterr().err
     )
 
 

@@ -44,6 +44,7 @@ _ANONYMOUS = (
 # widget or a client leads to everything in the process.
 _DEEPEST_FAILURE = 2
 _CACHING = ("_lru_cache_wrapper", "PjitFunction")  # the results of functools.cache and jax.jit
+_NO_DATA = hashlib.blake2b(digest_size=6)  # short, since these digests only choose the words of a message
 
 
 class Variable(NamedTuple):
@@ -83,6 +84,8 @@ class Walker:
         self._values: dict[int, tuple[int, object]] = {}
         self._visited: dict[int, tuple[int, object]] = {}
         self._variable = "it"
+        self._by_variable: dict[str, hashlib.blake2b] = {}
+        self._variable_data = _NO_DATA.copy()  # of the innermost variable that is being read
         self._depth = 0
 
     @property
@@ -95,6 +98,11 @@ class Walker:
         """The digest of the data, and of the names of the functions and classes that are held as values."""
         return self._inputs.hexdigest()
 
+    def digest_variables(self) -> dict[str, str]:
+        """The digest of the data in each variable that holds some, by which a store names those that have changed."""
+        digests = {name: data.hexdigest() for name, data in self._by_variable.items()}
+        return {name: digest for name, digest in digests.items() if digest != _NO_DATA.hexdigest()}
+
     def add(self, value: object, is_value: bool = True) -> Walker:
         """Add a value; `is_value` is false for a definition that code refers to by its own name."""
         try:
@@ -105,11 +113,12 @@ class Walker:
             self.failure = self.failure or f"{self._variable} holds a {type(value).__name__} that cannot be pickled"
         return self
 
-    def _write(self, text: str, is_data: bool = True) -> None:
+    def _write(self, text: str, is_data: bool = True, unnumbered: str = "") -> None:
         encoded = text.encode() + b"\0"
         self._whole.update(encoded)
         if is_data:
             self._inputs.update(encoded)
+            self._variable_data.update(unnumbered.encode() or encoded)
 
     def _dispatch(self, value: object, is_value: bool) -> None:
         if type(value) in _ATOMS:
@@ -148,7 +157,9 @@ class Walker:
         """Write which object this is, so that shared and cyclic parts count as such. Returns whether it is known."""
         if is_value:
             number, _ = self._values.setdefault(id(value), (len(self._values), value))
-            self._write(f"value {number} {_read_title(value)}")
+            title = _read_title(value)
+            # A variable that grows renumbers the objects of later ones, which have not changed.
+            self._write(f"value {number} {title}", unnumbered=f"value {title}")
         is_known = id(value) in self._visited
         number, _ = self._visited.setdefault(id(value), (len(self._visited), value))
         self._write(f"object {number}", is_data=False)
@@ -170,14 +181,17 @@ class Walker:
                 return
         self._write(f"variable {name} {type(value).__qualname__}", is_data=False)
         outer = self._variable
+        outer_data = self._variable_data
         if not name.startswith("__"):
             self._variable = name
+            self._variable_data = self._by_variable.setdefault(name, _NO_DATA.copy())
         for part in unwrap_method(value):
             is_definition = _read_title(part).rpartition(".")[2] == name
             if is_attribute and not is_definition:  # unlike a global's, its name need not occur in any code
                 self._write(name)
             self.add(part, is_value=not is_definition)
         self._variable = outer
+        self._variable_data = outer_data
 
     def _add_module(self, module: types.ModuleType) -> None:
         """A module that is handed on, so that any of its variables may be read."""

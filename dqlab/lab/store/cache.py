@@ -15,9 +15,13 @@ from ... import _checks
 from .files import TEMPORARY, canonical, lock_folder, read_json, remove_abandoned, write_atomically
 from .keys import Arguments, Describer, Key
 from .manifests import (
+    DIGESTS,
     FORMAT,
+    FORMER,
     INDEX,
     MANIFEST,
+    VARIABLES,
+    WHOLE,
     Manifest,
     Params,
     Rows,
@@ -26,7 +30,7 @@ from .manifests import (
     read_manifest,
     write_manifest,
 )
-from .older import OlderCells
+from .older import OlderCells, has_older_format
 from .reasons import Comparer, Tally, build_code_refusal, check_request, explain_code
 
 POLICIES = ("rerun", "keep", "refuse")
@@ -66,9 +70,10 @@ class Cache:
     def __init__(self, folder: Path, changed: str, resolve: Callable[[Arguments], Arguments]) -> None:
         self.folder = folder
         self.resolve = resolve
-        self.describer = Describer()
         self._changed = changed
         self._last = read_manifest(folder)
+        self._digests = self._choose_digests()
+        self.describer = Describer(with_former=self._digests != WHOLE)
         self._shown = {cell.file for cell in list_cells(self._last)}
         self._older = OlderCells(folder)
         self._finished: defaultdict[str, list[str]] = defaultdict(list)  # by the digest of the inputs and the trial
@@ -78,6 +83,14 @@ class Cache:
         self._in_use: set[str] = set()  # the digests `Key.own` of this request
         self._tally = Tally()
         self._read_code = functools.cache(self._load_code)
+
+    def _choose_digests(self) -> str | None:
+        """The manifest's entry `DIGESTS`: fingerprints are computed only if there are some to compare them with."""
+        if has_older_format(self.folder):
+            return FORMER
+        if self._changed == "refuse" and self._last["cells"]:  # `check_request` needs the same kind as last time
+            return self._last.get(DIGESTS)
+        return WHOLE
 
     def plan(
         self, request: Manifest, cells: Sequence[tuple[Params, Key]], stage: Stage, trial_has_data: bool
@@ -102,6 +115,8 @@ class Cache:
                     self._tally.computed[f"every time, since {key.failure}" if key.failure else reason] += 1
                 slots.append(slot if found is None else self._apply_policy(slot, found))
         manifest = request | (stage.notes or {}) | _index_slots(slots)
+        if self._digests:
+            manifest[DIGESTS] = self._digests
         if not stage.is_tuning:
             write_manifest(self.folder, manifest)
             if self._had_results or any(key.failure for _, key in cells):
@@ -180,6 +195,8 @@ def _index_slots(slots: Sequence[Slot]) -> Manifest:
     for slot in slots:
         if slot.trial == 0:
             index.append({"inputs": slot.key.inputs, "files": []})
+            if slot.key.variables:
+                index[-1][VARIABLES] = slot.key.variables
         index[-1]["files"].append(slot.file)
         if slot.kept_from:
             state = earlier.setdefault(canonical(slot.kept_from), slot.kept_from | {"finished": []})

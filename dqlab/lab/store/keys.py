@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ..._provenance.ast_summary import digest_of
 from ..._provenance.sources import Search
-from ..fingerprint import Digests, compute_digests, qualified_name, registered_verbs, state, versions
+from ..fingerprint import Digests, compute_digests, digest_code, qualified_name, registered_verbs, state, versions
 from ..identity.caches import find_outdated
 from ..identity.walker import Walker
 from ..precision import describe_precision
@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 
 Arguments = Mapping[str, object]
 Reached = dict[str, dict[str, str]]  # the digests of "modules", and the versions of "packages"
+Variables = dict[str, dict[str, str]]  # for each input, the digests of the variables that it reads
 
 TRIAL = "trial"  # among the inputs: the trial function with the data that it reads. No parameter may have this name
 PROBLEM = "problem"
@@ -37,8 +38,9 @@ class Key(NamedTuple):
     own: str  # the digest of the same with the user's functions and classes
     code: Manifest  # the definitions, modules and packages that are reached
     code_id: str
-    former: Key | None = None  # the key of format 3; None if formats 1 to 3 leave out a part
+    former: Key | None = None  # the key of format 3; None if it is not needed, or formats 1 to 3 leave out a part
     failure: str = ""  # why no other request can have this key
+    variables: Variables | None = None  # only for messages: no file's name depends on them
 
     def name_inputs(self, seed: int, trial: int) -> str:
         """The start of a file's name, which is the same for every state of the code."""
@@ -61,14 +63,18 @@ class Described(NamedTuple):
     value: object
     walk: Walker
     digests: Digests  # unique to this request if there is a failure
-    former: Digests | None  # those of formats 1 to 3; None if they leave out a part
+    former: Digests | None  # those of formats 1 to 3; None if they are not needed, or leave out a part
     failure: str  # why the value cannot be described
 
 
 class Describer:
-    """Computes digests and keys. Each object is examined once, so trials that later change it do not change its key."""
+    """Computes digests and keys. Each object is examined once, so trials that later change it do not change its key.
 
-    def __init__(self) -> None:
+    The digests of formats 1 to 3 are slow for data in many small objects, so they are computed only `with_former`.
+    """
+
+    def __init__(self, with_former: bool = True) -> None:
+        self._with_former = with_former
         self.versions = versions()
         self._described: dict[int, Described] = {}
         self._searches: dict[frozenset[str], Search] = {}
@@ -93,7 +99,8 @@ class Describer:
         if failure:
             unique = uuid.uuid4().hex
             return Described(value, walk, Digests(unique, unique, UNDESCRIBED, {}, True), None, failure)
-        former = None if walk.has_omission else self._compute_former(value)
+        needs_former = self._with_former and not walk.has_omission
+        former = self._compute_former(value) if needs_former else None
         released = former.released if former else walk.whole
         has_data = former.has_data if former else True
         return Described(
@@ -106,13 +113,14 @@ class Describer:
         return None
 
     def identify(self, value: object) -> str:
-        """The digest by which a store's manifest knows a value: its fingerprint, unless that leaves out a part."""
+        """The digest by which a store's manifest knows a value: the former one if it has one, or else the whole."""
         return self.describe(value).digests.released
 
     def fingerprint(self, value: object) -> str:
-        """A digest for the record alone, which imports nothing and refuses nothing."""
-        former = self._compute_former(value)
-        return former.released if former else UNDESCRIBED
+        """A digest for the record alone, which reads no data, imports nothing and refuses nothing."""
+        with contextlib.suppress(Exception):  # looking up an attribute runs the object's own code
+            return digest_code(value, self._verbs)
+        return UNDESCRIBED
 
     def find_reached(self, trial: object, values: Iterable[object]) -> Reached:
         """The modules and packages that a trial can reach with these values."""
@@ -150,6 +158,8 @@ class Describer:
             "versions": self.versions,
         }
         key = _join_digests({name: one.digests for name, one in described.items()}, code)
+        variables = {name: one.walk.digest_variables() for name, one in described.items()}
+        key = key._replace(variables={name: digests for name, digests in variables.items() if digests})
         if precision := describe_precision():
             key.inputs[PRECISION] = precision
         former = {name: one.former for name, one in described.items() if one.former}

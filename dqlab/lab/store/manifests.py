@@ -16,6 +16,11 @@ MANIFEST = "manifest.json"
 HISTORY = "history"
 CHOICES = "chosen.json"  # beside a manifest of format 2: what the tuning of a comparison chose
 INDEX = "index"  # in a manifest, for each of its "cells": the digests of the inputs, and the file of every trial
+VARIABLES = "variables"  # in an entry of the index, if there are any: `Key.variables`
+# In a manifest: which digests its "code" and "objects" are. Without this entry they are fingerprints.
+DIGESTS = "digests"
+WHOLE = "whole"  # those of the keys
+FORMER = "former"  # fingerprints, because the store may hold cells of formats 1 to 3
 
 Manifest: TypeAlias = dict[str, Any]  # JSON, whose keys depend on the format
 Params: TypeAlias = Mapping[str, object]  # numbers, strings and the labels of objects
@@ -95,7 +100,7 @@ def read_cell(path: Path) -> Manifest:
 
 def extract_meta(manifest: Manifest) -> Manifest:
     """What a `Sweep` tells of its request."""
-    return {name: value for name, value in manifest.items() if name != INDEX}
+    return {name: value for name, value in manifest.items() if name not in (INDEX, DIGESTS)}
 
 
 def contents(folder: Path | str) -> tuple[Manifest, list[tuple[Params, int, Rows]], list[tuple[Params, int, str]]]:

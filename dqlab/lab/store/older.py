@@ -11,7 +11,18 @@ from pathlib import Path
 from typing import NamedTuple
 
 from .files import canonical
-from .manifests import INDEX, MANIFEST, Manifest, Params, list_cells, list_history, read_manifest
+from .manifests import (
+    DIGESTS,
+    FORMAT,
+    FORMER,
+    INDEX,
+    MANIFEST,
+    Manifest,
+    Params,
+    list_cells,
+    list_history,
+    read_manifest,
+)
 
 
 class OlderCell(NamedTuple):
@@ -33,6 +44,15 @@ class OlderCells:
         if found and trial_has_data and found.code["code"] != request["code"]:
             return None  # the trial's digest does not tell whether its code or its data have changed
         return found
+
+
+def has_older_format(store: Path) -> bool:
+    """Whether a store has been written in one of the formats 1 to 3."""
+    if any(store.glob(f"tuning/*/{MANIFEST}")):
+        return True
+    manifests = map(read_manifest, (store, *list_history(store)))
+    # A request that was interrupted in its tuning leaves cells but no history, so later manifests record it.
+    return any(manifest.get("format", 1) < FORMAT or manifest.get(DIGESTS) == FORMER for manifest in manifests)
 
 
 def _list_finished(store: Path) -> Iterator[tuple[str, OlderCell]]:

@@ -7,8 +7,8 @@ from pathlib import Path
 
 from ..manifest_diff import changes, join_names
 from .files import canonical
-from .keys import PRECISION, TRIAL, Key
-from .manifests import FORMAT, INDEX, Manifest, Params
+from .keys import PRECISION, TRIAL, Key, Variables
+from .manifests import FORMAT, INDEX, VARIABLES, Manifest, Params
 
 NEW = "new"
 _SHOWN = 5  # reasons in the line
@@ -51,7 +51,24 @@ class Comparer:
             return f"changed: the {PRECISION}"
         if not names:
             return "unfinished"
-        return f"changed: the parameters or data of {join_names([_name_input(name, params) for name in names])}"
+        return f"changed: {_name_changes(names, params, last[INDEX][place].get(VARIABLES, {}), key.variables or {})}"
+
+
+def _name_changes(inputs: list[str], params: Params, before: Variables, now: Variables) -> str:
+    """The variables that have changed in these inputs, or else the inputs themselves."""
+    parts = []
+    others = []
+    for name in inputs:
+        old = before.get(name, {})
+        changed = [variable for variable, digest in now.get(name, {}).items() if old.get(variable, digest) != digest]
+        if changed:
+            noun = "variable" if len(changed) == 1 else "variables"
+            parts.append(f"the {noun} {join_names(changed)} of {_name_input(name, params)}")
+        else:
+            others.append(_name_input(name, params))
+    if others:
+        parts.append(f"the parameters or data of {join_names(others)}")
+    return join_names(parts)
 
 
 def _list_constants(manifest: Manifest) -> dict[str, str]:
@@ -87,7 +104,7 @@ class Tally:
         if self.kept:
             line += f", {self.kept.total()} kept from other code ({_write_reasons(self.kept)})"
         if self.computed:
-            line += f", {self.computed.total()} computed ({_write_reasons(self.computed)})"
+            line += f", {self.computed.total()} to compute ({_write_reasons(self.computed)})"
         return line
 
 
