@@ -142,8 +142,11 @@ def __getattr__(name: str) -> Any:
         value = getattr(importlib.import_module(f".{homes[name]}", __name__), name)
     elif not name.startswith("__") and importlib.util.find_spec(f".{name}", __name__):
         value = importlib.import_module(f".{name}", __name__)
-    else:
+    elif name.startswith("_"):  # a probe of Python or IPython
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    else:
+        hint = importlib.import_module("._provenance.public_names", __name__).suggest_paths(name)
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}{hint}")
     globals()[name] = value
     return value
 
