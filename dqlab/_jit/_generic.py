@@ -11,12 +11,11 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 
 import numba
-import numpy as np
 from numba import types
 from numba.core.errors import NumbaError
 from numba.extending import is_jitted, typeof_impl
 
-from . import dispatch, features, wrappers
+from . import dispatch, features, mixed, wrappers
 from .caching.kernels import KernelCache
 from .caching.values import is_library
 from .edits import check, registry
@@ -24,7 +23,6 @@ from .errors import explain_failure
 from .tags import Tagged, TaggedType
 
 _unchecked = ContextVar("dqlab_unchecked", default=False)
-_kept_compiled = ContextVar("dqlab_kept_compiled", default=frozenset())
 
 
 def jit(function=None, *, parallel=False, inline="never", fastmath=False, cache=None, forceinline=False, inner=False):
@@ -132,20 +130,6 @@ def unchecked():
         _unchecked.reset(token)
 
 
-@contextmanager
-def keep_compiled(subjects):
-    """Within this block, `unchecked` verbs still call the machine code of these subjects on contiguous arrays."""
-    token = _kept_compiled.set(frozenset(map(id, subjects)))
-    try:
-        yield
-    finally:
-        _kept_compiled.reset(token)
-
-
-def _stays_compiled(subject, array=None, *rest):
-    return id(subject) in _kept_compiled.get() and type(array) is np.ndarray and array.flags.c_contiguous
-
-
 _named = {}
 
 
@@ -212,7 +196,9 @@ class Verb(registry.KernelTable):
             if type(args[0]) not in self._inert_types and check.outermost.get() is None:
                 return check.call_checked(self, args, {}, self._owner)
             kernel = self.kernel(args[0])
-            return (kernel if _stays_compiled(*args) else plain(kernel))(*args, *self._defaults[len(args) :])
+            args += self._defaults[len(args) :]
+            calls = mixed.current.get()
+            return plain(kernel)(*args) if calls is None else calls.call(kernel, args)
         try:
             if args and (type(args[0]) in self._inert_types or not self._owner and check.is_settled(args[0])):
                 return self._stub(*args, **kwargs)

@@ -104,6 +104,7 @@ def gossip(X0, mixing, quantizer=None, *, epsilon=1.0, **options) -> Decentralis
     """
     setting, epsilon = begin_gossip(X0, mixing, quantizer, **options), _checks.positive(epsilon, "epsilon")
     warn_of_large_epsilon(mixing, epsilon)
+    setting = setting._replace(recovers=False)  # a clipped message changes the average for good
     return run_on_graph(gossip.label, Gossip(epsilon), setting, epsilon=epsilon)
 
 

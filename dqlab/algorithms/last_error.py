@@ -7,7 +7,7 @@ theorem and its proof.
 
 from . import any_momentum, momentum
 from ._engine.execution import execute
-from ._engine.run import algorithm, start
+from ._engine.run import algorithm, check_dimension, curvatures, refuse_oracle, start
 from .last_error_step import NAMES, DQMomentum, execute_last_error
 from .ranges import agd_path, hb_path, own_norm_ranges, tmm_path
 
@@ -43,6 +43,9 @@ def dq_momentum(
     >>> round(dq.theory.lin.hb_contraction_factor(100.0), 2), bool(run.contraction_factor() < 0.9), bool(run.outside.any())
     (0.82, True, False)
     """
+    check_dimension(problem)
+    refuse_oracle(problem)
+    curvatures(problem)
     steps, x0, D = start(problem, quantizer, steps, x0, D, ranges)
     parameters, path = _method(method, problem, D, steps)
     options = {"steps": steps, "x0": x0, "seed": seed, "record": record, "link": link}

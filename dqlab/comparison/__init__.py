@@ -31,7 +31,7 @@ from .bench.samples import make_gradient, make_vector
 from .entries import Entry, apply_multiplier, as_tuple, label, named, uses_theory
 from .minimum import Minima
 from .result import Comparison, draw
-from .trials import Others, draw_problem, run_entry, run_for_seconds, summarise_outcome
+from .trials import Others, draw_problem, run_entry, run_for_seconds, summarise_outcome, warn_of_findings
 from .tuning import TRIALS as TUNING
 from .user_metric import FinalMetric, UserMetric, build_metric, name_metrics
 
@@ -252,6 +252,7 @@ def _run_trials(trial: tuning.Trial, grid: Table, found: Table, trials: int, see
     store = how.get("store")
     options = {**how, "store": None if store is None else Stage(store, notes=notes)}
     result = sweep(trial, {**grid, "method": found["entries"]}, trials, seed, **options)
+    warn_of_findings(result)
     return dataclasses.replace(result, meta=result.meta | notes)
 
 

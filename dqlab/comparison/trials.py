@@ -8,13 +8,15 @@ from typing import NamedTuple
 
 import numpy as np
 
+from .. import _checks
+from ..algorithms._engine.assumptions import silence_findings
 from ..algorithms._engine.budget import ROUNDING
 from ..algorithms._engine.entry_point import run
 from ..algorithms._engine.options.arguments import count_workers
 from ..algorithms._engine.options.controls import Controls, read_record
 from ..algorithms._engine.options.function_runs import is_shipped
 from ..algorithms._engine.options.horizons import Result
-from ..lab import TrialStream
+from ..lab import Sweep, TrialStream
 from ..protocols import Problem
 from . import metrics, units
 from .arguments import MetricLike, ProblemSource
@@ -95,7 +97,8 @@ def call_run(entry: Entry, problem: Problem, **limits: object) -> Result:
     if "budget_bits" in options and "budget_bits" in limits:
         raise TypeError("budget_bits: the comparison has one budget for all entries; leave it out")
     options.update(limits)
-    return run(entry.method, problem, entry.quantizer, **options)
+    with silence_findings():  # `warn_of_findings` reports them, also from other processes and from a store
+        return run(entry.method, problem, entry.quantizer, **options)
 
 
 def request_records(
@@ -146,6 +149,8 @@ def summarise_outcome(outcome: Outcome, entry: Entry, problem: Problem, accuracy
     outputs["up_per_worker"] = float(finished.bits_up[last] / count_workers(problem))
     addressed = 0 if finished.ledger is None else finished.ledger["bits_addressed"][: finished.recorded[last]].sum()
     outputs["down_per_worker"] = float(downlink[last] - addressed + addressed / count_workers(problem))
+    if finding := getattr(finished, "_finding", ""):
+        outputs["warning"] = finding
     theorem = find_theorem(entry, problem)
     if theorem is not None:
         outputs["theorem"] = theorem
@@ -154,6 +159,15 @@ def summarise_outcome(outcome: Outcome, entry: Entry, problem: Problem, accuracy
         if np.ndim(stepsize) == 0:
             outputs["stepsize"] = float(stepsize)
     return outputs
+
+
+def warn_of_findings(result: Sweep) -> None:
+    """Warn once for each entry whose runs clipped harmfully, diverged or oscillated."""
+    if "warning" not in result.frame:
+        return
+    for name, rows in result.frame.dropna(subset="warning").groupby("method", sort=False):
+        trials = f"{rows['trial'].nunique()} of {result.meta['trials']} trials"
+        _checks.warn(f"{rows['warning'].iloc[0]} (the entry {name!r}, in {trials})")
 
 
 def run_one_step(entry: Entry, problem: Problem) -> Result:

@@ -1,5 +1,7 @@
 """Fixtures for the tests of comparisons."""
 
+from contextlib import nullcontext
+
 import pytest
 
 from dqlab.algorithms._engine import execution
@@ -9,4 +11,4 @@ from dqlab.algorithms._engine import execution
 def uncompiled(monkeypatch):
     """Run methods as plain Python, which is faster than compiling them for a few steps."""
     monkeypatch.setattr(execution, "is_compiled", lambda *parts: False)
-    monkeypatch.setattr(execution, "has_own_kernels", lambda quantizer: False)
+    monkeypatch.setattr(execution, "keep_library_compiled", nullcontext)

@@ -14,6 +14,7 @@ from ...problems.minimiser import distance_to_minimiser
 from ...problems.oracles import checked_point
 from ...quantizers import Identity, domain, second_moment_bound, stretch
 from ...streams import stream
+from .assumptions import review_run
 from .execution import gather_run, price_link, run_loop
 from .histories import HasSteps, is_metric
 from .options.controls import read_spaced_record, refuse_slope
@@ -95,7 +96,7 @@ class AveragedRun(Run):
 
     def __repr__(self):
         result = f"loss {self.loss[-1]:.3g}" if math.isnan(self.minimum) else f"gap {self.gap:.3g}"
-        return f"AveragedRun({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up, {result})"
+        return f"AveragedRun({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up, {result}{self._note})"
 
 
 class AveragedTrace(NamedTuple):
@@ -149,7 +150,7 @@ def begin(oracle, quantizer, steps, x0, record, seed, link):
     up = open_channel([quantizer], [stream(seed, "encoder")], controls.exact_bits, seed)
     up = up._replace(codecs=(up.codecs[0]._replace(keying=DRAWN),))  # the theorems need random keys, not turns
     wire = build_wire(up, 1, controls.exact_bits)._replace(samples=stream(seed, "oracle"))
-    return Setting(oracle, wire, x0, steps, controls, link, seed, key_streams=(stream(seed, "shared"),))
+    return Setting(oracle, wire, x0, steps, controls, link, seed, key_streams=(stream(seed, "shared"),), averages=True)
 
 
 def _check_room(oracle, quantizer):
@@ -178,6 +179,7 @@ def run_averaged(function, method, setting, iterates):
     fields = gather_run(function.label, method, setting, outcome, seconds, np.empty(0))
     if iterates:
         fields["iterates"] = trace.iterates
+    fields["_finding"] = review_run(method, setting, outcome, trace.final, fields["loss"])
     run = AveragedRun(
         **fields, final=trace.final, recorded=outcome.recorded, average=trace.average, minimum=float(oracle.minimum)
     )

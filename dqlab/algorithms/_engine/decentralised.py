@@ -53,7 +53,7 @@ def begin(
     wire = build_wire(up, problem.nodes, controls.exact_bits)
     wire = wire._replace(shared=stream(seed, "shared"), samples=stream(seed, "samples"), mixing=mixing, batches=batches)
     controls = controls.request(iterates=models, slope=record_slope)
-    return Setting(problem, wire, X0, steps, controls, link, seed, computing=computing)
+    return Setting(problem, wire, X0, steps, controls, link, seed, computing=computing, recovers=True)
 
 
 def checked_nodes(problem, mixing, quantizer):

@@ -1,6 +1,6 @@
 """What a run of many nodes returns, and how the loop records it."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 import numpy as np
@@ -92,6 +92,7 @@ class DecentralisedRun(Recorded):
     lengths: np.ndarray | None = None
     ledger: np.ndarray | None = None
     metrics: np.ndarray | None = None
+    _finding: str = field(default="", kw_only=True)  # see `assumptions`
 
     @property
     def iterates(self):
@@ -114,9 +115,7 @@ class DecentralisedRun(Recorded):
         return int((self.batches == 0).sum())
 
     def __repr__(self):
-        return (
-            f"DecentralisedRun({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits, loss {self.loss[-1]:.4g})"
-        )
+        return f"DecentralisedRun({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits, loss {self.loss[-1]:.4g}{self._note})"
 
 
 class NodesTrace(NamedTuple):

@@ -8,16 +8,17 @@ import numpy as np
 
 from ... import _checks
 from ..._jit._generic import given_name, unchecked
+from ..._jit.caching.values import is_library
 from ..._jit.tags import UntaggedError
-from ...protocols import Method
+from ...problems import query
+from ...protocols import Method, Problem
 from .inspection import list_names, reads_attribute
 from .ledger import SERVER
 from .method import first, step
 from .options.fields import connect_quantizers
 from .options.setting import Setting
-from .run import Run
+from .run import Run, refuse_oracle
 from .transport.channels import read_quantizer
-from .worker_tables import list_nonzero
 
 UNANSWERED = 20  # steps with messages but no broadcast, beyond which one was probably forgotten
 SENDING = {"transmit", "transmit_exactly", "exchange"}
@@ -31,6 +32,16 @@ def check_fields(method: Any) -> None:
         if kind in (float, int, "float", "int") and isinstance(value, (str, list)):
             hint = "; compare and experiment files try several step sizes as stepsizes" * isinstance(value, list)
             raise TypeError(f"{name}: expected a number, got {value!r}{hint}")
+
+
+def check_oracle(method: Method, problem: Problem) -> None:
+    """Refuse an oracle for a method that needs gradients, before the compiler blames a line of the library."""
+    if not query.has(problem):
+        return
+    names = list_names(method)
+    needs_gradients = is_library(type(method)) or names & {"gradient", "worker_gradient", "local_gradient"}
+    if needs_gradients and "query" not in names:
+        refuse_oracle(problem)
 
 
 def warn_of_mean_gradient(method: Any, workers: int) -> None:
@@ -71,10 +82,6 @@ def check_directions(method: Method, finished: Run, setting: Setting) -> None:
             f"downlink: {finished.name} never called broadcast, so nothing passed through this quantizer; leave it "
             f"out, or let the server send with dqlab.broadcast"
         )
-    if clipped := ledger["clipped_down"].sum():
-        _checks.warn(
-            f"downlink: {clipped} vectors left its domain and were clipped; give dqlab.broadcast a larger scale"
-        )
     sends_only_exactly = finished.bits_up[-1] and not ledger["encodings"].any()
     if sends_only_exactly and not setting.wire.up.codecs[0].is_summable and "transmit" not in list_names(method):
         _checks.warn(f"quantizer: {finished.name} never calls transmit, so nothing passed through it; leave it out")
@@ -86,7 +93,7 @@ def check_directions(method: Method, finished: Run, setting: Setting) -> None:
 
 
 def check_gossip(method: Any, finished: Any, setting: Setting) -> None:
-    """Refuse a run in which nodes averaged without sending anything, and warn of clipping."""
+    """Refuse a run in which nodes averaged without sending anything."""
     if not finished.bits_up[-1] and "mix" in (names := list_names(method)) and not names & SENDING:
         raise ValueError(
             f"method: {given_name(type(method))} calls mix, which sends nothing; mix what the nodes receive, as in "
@@ -96,30 +103,6 @@ def check_gossip(method: Any, finished: Any, setting: Setting) -> None:
         _checks.warn(
             f"method: {finished.name} mixed its nodes' values, but sent no bit; mix sends nothing, so mix only what "
             f"dq.exchange has delivered. dq.testing.check looks for values that were never sent"
-        )
-    if clipped := finished.outside.sum():
-        _checks.warn(f"quantizer: {clipped} vectors left its domain and were clipped; give larger ranges")
-
-
-def warn_of_clipping(finished: Any, method: Method | None = None) -> None:
-    """Warn of vectors outside the quantizer's domain; of divergence instead, if that is their cause."""
-    stored = vars(finished)  # reading the attributes would build arrays with a column for every idle worker
-    clipped = list_nonzero(stored["outside"]).size
-    if not clipped:
-        return
-    sizes = list_nonzero(stored["inputs"])
-    has_diverged = sizes.size and not sizes[-1] < 1e20 * sizes[0]
-    if has_diverged and getattr(method, "_has_undamped_controls", False):
-        _checks.warn(
-            f"quantizer: the run diverged. The control variates of {finished.name} amplify a quantizer's variance at "
-            f"any step size, so use a finer quantizer, or LoCoDL; if exact messages diverge too, reduce the step size"
-        )
-    elif has_diverged:
-        _checks.warn("stepsize: the run diverged, and its vectors left the quantizer's domain; try a smaller step size")
-    else:
-        _checks.warn(
-            f"quantizer: {clipped} of {np.prod(stored['outside'].shape)} vectors left its domain and were "
-            f"clipped; larger ranges leave them room"
         )
 
 

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import math
+from contextlib import nullcontext
 from typing import Any, cast
 
 import numpy as np
 
 from ... import _checks
-from ..._jit._generic import keep_compiled
 from ..._jit.cells import create_cell, read_cell
+from ..._jit.mixed import keep_library_compiled
 from ..._jit.tags import Tagged, read_tag
 from ...clock import Link
 from ...clock.timing import find_link
@@ -18,6 +19,7 @@ from ...protocols import Method, Problem, Quantizer
 from ...quantizers.same_draw import needs_fresh_keys
 from ...quantizers.verbs import draws
 from ...streams import check_seed, stream
+from .assumptions import review_run
 from .bookkeeping import PROGRESS, History, Plan
 from .budget import BALANCE, ROUNDING, SILENCE, guess_steps, refuse_first_step, report_silence
 from .gradients import build_counter, refuse_unknown_sizes, settle_samples
@@ -29,10 +31,10 @@ from .options.arguments import checked_link, count_workers, one_each  # noqa: F4
 from .options.controls import NEVER, list_marks, read_record
 from .options.fields import connect_quantizers, list_parts, sends_via
 from .options.setting import AnyLink, Outcome, Setting
-from .run import OF_QUANTIZERS, Run, checked_ranges, is_compiled
+from .run import Run, checked_ranges, is_compiled
 from .timing import FREE, price_seconds, time_steps
 from .traces import MEASUREMENT, SlopeTrace, Trace
-from .transport.audit import audit, is_foreign, unwrap
+from .transport.audit import audit, unwrap
 from .transport.channels import Channel, Exact, list_quantizers, open_channel, read_quantizer
 from .transport.keys import read_states
 from .transport.wire import build_wire, create_encoders, enter_radii
@@ -63,7 +65,7 @@ def run_loop(
     history = create_history(setting, plan, senders * detailed)
     books = create_cell((plan, history))
     counter = build_counter(setting.problem, wire.accounts)
-    with audit(quantizers), keep_compiled(() if compiled else filter(has_own_kernels, map(unwrap, quantizers))):
+    with nullcontext() if compiled else keep_library_compiled(), audit(quantizers):
         steps = call_box(loop, compiled, method, setting.problem, setting.x0, wire, counter, trace, books, name=name)
     rows = plan.progress[0]["rows"]
     has_few_details = history.details.size < setting.steps * senders * detailed
@@ -90,11 +92,6 @@ def run_loop(
     settle_samples(ledger, counter, balance["assumes_gradient"])
     recorded = measurements["step"].copy()
     return Outcome(ledger, details, senders * detailed, measurements, iterates, recorded, observer.tabulate())
-
-
-def has_own_kernels(quantizer: Quantizer) -> bool:
-    """Whether a quantizer is known to compile. A user's may never have been compiled, if their objective is not."""
-    return not is_foreign(quantizer) and not any(verb.is_plain(quantizer) for verb in OF_QUANTIZERS)
 
 
 def build_plan(setting: Setting, seconds: Prices, observer: int = 0) -> Plan:
@@ -212,7 +209,8 @@ def run_on_server(name: str, method: Method, setting: Setting, ranges: np.ndarra
         fields["slope"] = outcome.read("slope")
     if outcome.recorded.size <= outcome.ledger.size:
         fields["recorded_steps"] = outcome.recorded
-    return Run(**fields, final=trace.final)._remember(setting.problem)
+    finding = review_run(method, setting, outcome, trace.final, fields["loss"])
+    return Run(**fields, final=trace.final, _finding=finding)._remember(setting.problem)
 
 
 def can_defer_losses(setting: Setting) -> bool:
@@ -245,7 +243,9 @@ def execute(
     width = controls.exact_bits
     if quantizers is None:
         wire = build_wire(Channel((Exact(width),)), 1, width)
-        setting = Setting(problem, wire, x0, steps, controls, link, seed, count_workers(problem))
+        setting = Setting(
+            problem, wire, x0, steps, controls, link, seed, count_workers(problem), relies_on_constants=True
+        )
         return run_on_server(function.label, method, setting, np.empty(0))
     check_seed(seed)
     each = cast(tuple[Quantizer, ...], quantizers if type(quantizers) is tuple else (quantizers,))
@@ -263,7 +263,20 @@ def execute(
     key_streams = (stream(seed, "shared"),) if any(map(needs_fresh_keys, each)) else ()
     enter_radii(wire, each)
     columns = np.ascontiguousarray(radii.reshape(steps, -1))
-    setting = Setting(problem, wire, x0, steps, controls, link, seed, copies, columns, key_streams)
+    setting = Setting(
+        problem,
+        wire,
+        x0,
+        steps,
+        controls,
+        link,
+        seed,
+        copies,
+        columns,
+        key_streams,
+        relies_on_constants=True,
+        recovers=True,
+    )
     return run_on_server(function.label, method, setting, radii)
 
 

@@ -14,6 +14,7 @@ from ...problems.minibatches import Minibatches, draw_minibatches
 from ...protocols import Method
 from ...quantizers import Identity
 from ...quantizers.verbs import tail
+from .assumptions import review_run
 from .decentralised_run import DecentralisedRun, NodesTrace
 from .execution import run_loop
 from .ledger import accumulate
@@ -58,6 +59,7 @@ def run_on_graph(
         lengths=outcome.tabulate("bits").expand() if varies else None,
         ledger=outcome.ledger,
         metrics=outcome.metrics,
+        _finding=review_run(method, setting, outcome, trace.final, outcome.read("loss")),
     )._remember(setting.problem)
 
 

@@ -28,6 +28,8 @@ def select_history(run: HasSteps, what: str, minimum: float | None) -> tuple[np.
     if minimum is not None and what != "gap":
         raise ValueError(f"minimum: is for the history 'gap', not for {what!r}")
     history = _subtract_minimum(run, minimum) if what == "gap" and not is_metric(run, what) else _read(run, what)
+    if history is None and what == "gradient_norm":
+        raise ValueError("what: a run calls the squared gradient norm 'slope'; pass record='slope', and plot 'slope'")
     if history is None:
         fields = [field.name for field in dataclasses.fields(run)]  # type: ignore[arg-type]
         known = [name for name in (*fields, *_list_metrics(run)) if _read(run, name) is not None]

@@ -39,6 +39,13 @@ class Recorded:
 
     bits_up: np.ndarray
     seconds: np.ndarray
+    _finding: str = ""
+
+    @property
+    def _note(self) -> str:
+        """What went wrong, without the advice, for the end of the printed run."""
+        event = self._finding.partition(": ")[2].partition("; ")[0]
+        return f"; {event}" if event else ""
 
     @property
     def gradients(self) -> np.ndarray:
@@ -166,10 +173,11 @@ class Recorded:
         Run(GD, 50 steps, 25600 bits up, contraction factor 0.8040)
         """
         names = [field.name for field in dataclasses.fields(self)]  # type: ignore[arg-type]
-        fields = split_tables({name: vars(self)[name] for name in names})
+        fields = split_tables({name: vars(self)[name] for name in names if name != "_finding"})
         arrays: dict[str, Any] = {name: value for name, value in fields.items() if isinstance(value, np.ndarray)}
         plain = {name: _plain(value) for name, value in fields.items() if name not in arrays}
-        head = json.dumps({"format": FORMAT, "class": type(self).__name__, "fields": plain})
+        # The finding stands beside the fields, where earlier readers of this format ignore it.
+        head = json.dumps({"format": FORMAT, "class": type(self).__name__, "fields": plain, "finding": self._finding})
         path = Path(path).with_suffix(".npz")
         with path.open("wb") as file:
             np.savez_compressed(file, head=np.array(head), **arrays)
@@ -192,6 +200,8 @@ class Recorded:
         if head["format"] > FORMAT:
             raise ValueError(f"path: {path} was written by a later release of dqlab; upgrade to open it")
         kinds = {cls.__name__: cls for cls in _descendants(Recorded)}
+        if head.get("finding"):
+            head["fields"]["_finding"] = head["finding"]
         return kinds[head["class"]](**head["fields"], **join_tables(arrays))
 
 

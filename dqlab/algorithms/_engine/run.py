@@ -43,7 +43,8 @@ class Run(Recorded):
     ranges : array, shape (T,)
         r_t, the dynamic ranges.
     outside : array of bool, shape (T,)
-        Where u_t left the quantizer's domain and was clipped, or a gain overflowed; never under the conditions of the theorems.
+        Where u_t left the quantizer's domain and was clipped, or a gain overflowed. Under the conditions of the theorems
+        of Lin et al., this happens only once the ranges have shrunk to the size of rounding errors.
     iterates : array, shape (T + 1, n), or None
     stepsize : float or array
     seed : int
@@ -79,6 +80,7 @@ class Run(Recorded):
     ledger: np.ndarray | None = field(default=None, kw_only=True)
     recorded_steps: np.ndarray | None = field(default=None, kw_only=True)
     metrics: np.ndarray | None = field(default=None, kw_only=True)
+    _finding: str = field(default="", kw_only=True)  # see `assumptions`
 
     @property
     def recorded(self):
@@ -112,7 +114,7 @@ class Run(Recorded):
 
     def __repr__(self):
         factor = f"{self.contraction_factor():.4f}" if self.steps else "none"
-        return f"Run({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up, contraction factor {factor})"
+        return f"Run({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up, contraction factor {factor}{self._note})"
 
 
 SLACK = 1.0 + 1e-12  # rounding may carry an input one ulp past its range
@@ -148,6 +150,7 @@ def start(problem, quantizer, steps, x0, D, ranges=()):
     """
     steps = _checks.integer(steps, "steps", 1)
     check_dimension(problem)
+    refuse_oracle(problem)
     if ranges is None or callable(ranges):
         curvatures(problem, "ranges")
     if quantizer is not None:
@@ -174,13 +177,24 @@ def check_dimension(problem):
         )
 
 
-def curvatures(problem, argument):
-    """(L, mu), from which a theorem computes the default of `argument`."""
+def refuse_oracle(problem: Problem) -> None:
+    """For a method that needs gradients."""
+    if query.has(problem) and not gradient.has(problem):
+        raise TypeError(
+            f"problem: {given_name(type(problem))} is an oracle, which has random subgradients but no gradient; run "
+            f"'psgd' or 'mirror_descent' on it, or a method of your own that calls dqlab.problems.query"
+        ) from None
+
+
+def curvatures(problem, argument=None):
+    """(L, mu), from which a theorem computes the default of `argument`; None if no argument can replace them."""
     L, mu = (getattr(problem, name, np.nan) for name in ("L", "mu"))
     if not 0 < mu <= L < np.inf:
+        needs = f"needs 0 < mu <= L < infinity, got mu = {mu} and L = {L}"
+        if argument is None:
+            raise ValueError(f"problem: this method {needs}; give the problem its L and mu")
         raise ValueError(
-            f"problem: the default of {argument} needs 0 < mu <= L < infinity, got mu = {mu} and L = {L}; give "
-            f"{argument}= instead, or give the problem its L and mu"
+            f"problem: the default of {argument} {needs}; give {argument}= instead, or give the problem its L and mu"
         )
     return L, mu
 

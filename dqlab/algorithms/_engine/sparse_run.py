@@ -1,6 +1,6 @@
 """What a run of workers and a parameter server returns, and how the loop records it: loss, sparsity, errors, bits both ways."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 import numpy as np
@@ -108,6 +108,7 @@ class SparseRun(Recorded):
     ledger: np.ndarray | None = None
     iterates: np.ndarray | None = None
     metrics: np.ndarray | None = None
+    _finding: str = field(default="", kw_only=True)  # see `assumptions`
 
     @property
     def bits(self):
@@ -122,7 +123,7 @@ class SparseRun(Recorded):
     def __repr__(self):
         return (
             f"SparseRun({self.name}, {self.steps} steps, {int(self.bits[-1])} bits, loss {self.loss[-1]:.4g}, "
-            f"sparsity {self.sparsity[-1]:.4g})"
+            f"sparsity {self.sparsity[-1]:.4g}{self._note})"
         )
 
 

@@ -10,6 +10,7 @@ from ...problems.minibatches import Minibatches, draw_minibatches
 from ...quantizers import Float32, selected_bits
 from ...quantizers.masks import bits_of_some
 from ...streams import stream
+from .assumptions import review_run
 from .execution import price_link, run_loop
 from .ledger import accumulate
 from .options.arguments import check_flags, check_problem, checked_link, checked_point, checked_quantizer
@@ -139,10 +140,6 @@ def execute(function, setting, update, keep=False) -> SparseRun:
             f"problem: the gradient of worker {server.broken[1] - 1} in step {server.broken[0]} has entries that are NaN or infinite; "
             f"if the iterates diverged, a smaller stepsize than {update.stepsize:g} or a larger delta helps"
         )
-    if clipped := outcome.ledger["clipped"].sum() + outcome.ledger["clipped_down"].sum():
-        _checks.warn(
-            f"uplink, downlink: {clipped} vectors left the quantizer's domain and were clipped; give it a larger bound"
-        )
     counted = int(trace.penalise.sum())
     history = {"g": slice(M), "syn": M, "q": M + 1}
     return SparseRun(
@@ -171,6 +168,7 @@ def execute(function, setting, update, keep=False) -> SparseRun:
         lengths=outcome.tabulate("bits").expand(),
         ledger=outcome.ledger,
         metrics=outcome.metrics,
+        _finding=review_run(method, setting, outcome, trace.final, outcome.read("loss")),
         iterates=outcome.iterates,
     )
 

@@ -35,12 +35,6 @@ def tabulate_repeated(shape: tuple[int, ...], background: np.ndarray) -> WorkerT
     return WorkerTable(np.array(shape), background, NO_CELLS, np.zeros(0, background.dtype))
 
 
-def list_nonzero(stored: np.ndarray | WorkerTable) -> np.ndarray:
-    """The nonzero entries of an array or of a table from `tabulate_cells`, by step and then by worker."""
-    values = stored.values[np.argsort(stored.cells)] if isinstance(stored, WorkerTable) else stored
-    return values[values != 0]
-
-
 def split_tables(fields: Mapping[str, object]) -> dict[str, object]:
     """The fields of a run for its file: every table is replaced by its arrays, named ``field.part``."""
     flat: dict[str, object] = {}

@@ -18,6 +18,7 @@ from ....quantizers import Identity
 from ..run import check_dimension
 from ..transport.channels import assign_workers
 
+OF_ALL_RUNS = ("quantizer", "steps", "budget_bits", "seed")  # the keywords of `dqlab.run` itself
 Options = dict[str, Any]  # keyword arguments of `dqlab.run`, not checked yet
 
 

@@ -21,8 +21,8 @@ from ..diagnosis import (
     check_directions,
     check_fields,
     check_gossip,
+    check_oracle,
     explain_mistake,
-    warn_of_clipping,
     warn_of_mean_gradient,
 )
 from ..execution import run_on_server
@@ -30,7 +30,7 @@ from ..graph_runs import run_on_graph
 from ..run import Run, checked_ranges
 from ..transport.channels import Downlink, assign_workers, open_channel
 from ..transport.wire import build_wire, create_encoders, enter_radii
-from .arguments import Options, checked_link, checked_quantizer, one_each
+from .arguments import OF_ALL_RUNS, Options, checked_link, checked_quantizer, one_each
 from .controls import NEVER, Controls
 from .fields import Scheduled
 from .horizons import Result, search_horizon
@@ -54,6 +54,7 @@ def run_class(
     """Run for `most` steps, or until the budget is spent. ``options["stepsize"]`` is a schedule, if there is one."""
     check_options(method, options)
     check_fields(method)
+    check_oracle(method, problem)
     quantizers = one_each(quantizer, problem)
     method = prepare(method, problem, quantizers, options.get("downlink"))
     warn_of_mean_gradient(method, len(quantizers))
@@ -76,7 +77,8 @@ def check_options(method: Method, options: Options) -> None:
         if name not in OF_CLASSES and not is_schedule:
             raise TypeError(
                 f"{name}: a run of {given_name(type(method))} has no such option; expected one of "
-                f"{', '.join(OF_CLASSES)}. The method's own parameters are fields of its class"
+                f"{', '.join((*OF_ALL_RUNS, *OF_CLASSES))}. The method's own parameters are fields of its class: "
+                f"{', '.join(method._asdict()) or 'it has none'}"
             )
     if options.get("mixing") is not None and options.get("downlink") is not None:
         raise ValueError("downlink: a run with mixing has no server; give one of the two")
@@ -104,13 +106,14 @@ def run_once(
             finished = run_on_server(name, stepped, setting, ranges)
         else:
             finished = run_on_graph(name, stepped, setting, stepsize=getattr(stepped, "stepsize", np.nan))
+    except Warning:  # which the caller has turned into an error
+        raise
     except Exception as error:
         explain_mistake(method, build_setting(problem, quantizers, 1, seed, Controls(), options), error)
         raise
     check_batch_used(method, setting.problem)
     if isinstance(finished, Run):
         check_directions(method, finished, setting)
-        warn_of_clipping(finished, method)
     else:
         check_gossip(method, finished, setting)
     return finished

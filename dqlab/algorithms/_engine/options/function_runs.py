@@ -13,8 +13,10 @@ from .... import _checks
 from ....protocols import Problem, Quantizer
 from ....quantizers import Float32, Identity
 from ....quantizers.verbs import tail
+from ..assumptions import silence_findings
 from ..budget import UNLIMITED, Budget, expect_cost, guess_steps
-from .arguments import Options, one_each
+from ..run import ALGORITHMS
+from .arguments import OF_ALL_RUNS, Options, one_each
 from .controls import Controls
 from .horizons import Result, search_horizon
 from .per_step import cut_schedules, drop_later_marks, expect_messages
@@ -22,6 +24,7 @@ from .preparation import translate_batch
 
 Function = Callable[..., Result]
 QUANTIZER = ("quantizer", "quantizers", "uplink")  # what functions of dqlab.algorithms call it
+FORWARDING = {"dq_gd_varying": "dq_gd", "fixed_momentum": "tmm", "dq_fixed_momentum": "dq_tmm"}  # their **options
 WITH_SCHEDULE = ("gd", "dq_gd", "dq_gd_varying")
 # A function prepares its arrays for a number of steps. Where messages vary in length, it gets this many times more
 # than full messages allow, and the loop stops it: a mask alone is a 32nd of a float32 vector.
@@ -64,7 +67,8 @@ def run_function(
         guess = min(HEADROOM * (guess + 1), max(2 * guess, MOST_PREPARED // len(quantizers)))
 
     if can_stop and budget.prices is None:  # only a step shows how long one takes
-        seconds = call(1, Controls(exact_bits=controls.exact_bits), cut_schedules(options, 1)).seconds[-1]
+        with silence_findings():
+            seconds = call(1, Controls(exact_bits=controls.exact_bits), cut_schedules(options, 1)).seconds[-1]
         guess = guess_steps(budget._replace(usual=seconds))
 
     def attempt(steps: int) -> Result:
@@ -89,6 +93,20 @@ def check_options(function: Function, options: Options) -> None:
             f"stepsize: {name} takes one number for all steps; a schedule works with 'gd', 'dq_gd' and every class, "
             f"such as 'SGD'"
         )
+    valid = list_options(function)
+    for option in options:
+        if option not in valid and option != "batch":  # `translate_batch` explains that one
+            raise TypeError(f"{option}: a run of {name} has no such option; expected one of {', '.join(valid)}")
+
+
+def list_options(function: Function) -> list[str]:
+    """The keywords of `dqlab.run` with a function of the library."""
+    _, *parameters = inspect.signature(function).parameters
+    if function.__name__ in FORWARDING:
+        parameters.remove("options")
+        parameters += list_options(ALGORITHMS[FORWARDING[function.__name__]])
+    batch = ["batch"] if "work" in parameters else []
+    return list(dict.fromkeys([*OF_ALL_RUNS, *parameters, *batch, "metrics", "exact_bits"]))
 
 
 def place_quantizer(

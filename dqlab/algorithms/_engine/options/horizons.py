@@ -10,6 +10,7 @@ from collections.abc import Callable
 
 import numpy as np
 
+from ..assumptions import report_finding, silence_findings
 from ..budget import ROUNDING, SILENCE, Budget, refuse_first_step, report_silence
 from ..decentralised_run import DecentralisedRun
 from ..gradients import refuse_unknown_sizes
@@ -28,6 +29,13 @@ def search_horizon(attempt: Callable[[int], Result], budget: Budget, guess: int,
     A run is not repeated for a remainder that is less than its cheapest step: if all steps cost the same and `guess`
     is right, one attempt is made.
     """
+    with silence_findings():  # only the run that is returned counts
+        finished = _repeat_attempts(attempt, budget, guess, most)
+    report_finding(getattr(finished, "_finding", ""))
+    return finished
+
+
+def _repeat_attempts(attempt: Callable[[int], Result], budget: Budget, guess: int, most: int | None) -> Result:
     steps = guess
     longest = math.inf if most is None else most
     limit = budget.limit * ROUNDING

@@ -30,6 +30,10 @@ class Setting(NamedTuple):
     key_streams: tuple[np.random.Generator, ...] = ()  # the workers' and the server's; without them first keys are 0
     computing: np.ndarray | None = None  # Part III with speeds: the seconds of every node in every step
     update: tuple = ()  # Part IV: eta, lambda, and which coordinates are penalised
+    # What `assumptions` needs to know about the method:
+    relies_on_constants: bool = False  # Part I: step sizes and ranges follow from L, mu and D
+    recovers: bool = False  # later steps correct the error of a clipped message
+    averages: bool = False  # Part II: every message has the same weight in the answer
 
     @property
     def quantizer(self) -> Quantizer | None:

@@ -1,0 +1,188 @@
+"""Tell from a finished run whether its assumptions failed: by harmful clipping, divergence, or an L that is too small.
+
+A finding reads "argument: what happened; what to change". The run stores it, and prints what happened.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+
+import numpy as np
+
+from ... import _checks
+from ..._jit._generic import given_name
+from ...problems import gradient
+from ...protocols import Method, Problem
+from ...quantizers import domain
+from .options.fields import Scheduled
+from .options.setting import Outcome, Setting
+
+ROUNDING = 1e-10  # relative to the start: float64's 1e-16, with room for the condition number
+RESOLUTION = 1e-13  # a step that is this small relative to the iterate changes only its last digits
+CONVERGED = 1e-6  # a relative distance which shows that earlier clipping has left no error
+PERSISTENT = 0.1  # the fraction of late steps with clipping, above which a method has not recovered
+BIAS = 0.02  # the fraction of the summed norms in clipped vectors, above which an average is biased
+DIVERGED = 1e6  # growth of the loss or distance over the whole run
+STILL_GROWING = 100  # and over its second half
+SHORTEST_OSCILLATION = 20  # recorded steps
+PROBES = 6  # gradient steps that look for a curvature above L
+
+_is_silent = ContextVar("dqlab_silent_findings", default=False)
+
+
+@contextmanager
+def silence_findings() -> Iterator[None]:
+    """For callers that report a finding themselves. Unlike a filter of warnings, this affects only one thread."""
+    token = _is_silent.set(True)
+    try:
+        yield
+    finally:
+        _is_silent.reset(token)
+
+
+def report_finding(finding: str) -> None:
+    if finding and not _is_silent.get():
+        _checks.warn(finding)
+
+
+def review_run(method: Method, setting: Setting, outcome: Outcome, final: np.ndarray, loss: np.ndarray) -> str:
+    """Warn of what went wrong in a run, and return that finding; it is empty for a sound run."""
+    if isinstance(method, Scheduled):
+        method = method[0]
+    history = loss if loss.any() else outcome.measurements["distance"]  # a loss that was not recorded is 0
+    with np.errstate(all="ignore"):
+        if has_diverged(history, final, outcome):
+            finding = describe_divergence(method, setting, outcome)
+        elif has_harmful_clipping(method, setting, outcome, final):
+            finding = describe_clipping(setting, outcome)
+        elif (clipped := outcome.ledger["clipped_down"].sum()) and not has_reached(outcome, ROUNDING):
+            finding = f"downlink: {clipped} vectors left its domain and were clipped; {advise_on_downlink(setting)}"
+        elif setting.relies_on_constants and oscillates(history):
+            finding = check_smoothness(setting.problem, final)
+        else:
+            finding = ""
+    report_finding(finding)
+    return finding
+
+
+def has_diverged(history: np.ndarray, final: np.ndarray, outcome: Outcome) -> bool:
+    if not np.isfinite(final).all():
+        return True
+    if outcome.ledger["clipped"].any():  # vectors beyond float32 are clipped, and the iterates then grow slowly
+        norms = outcome.details["norm"][outcome.details["norm"] != 0]
+        if norms.size and not norms[-1] < 1e20 * norms[0]:
+            return True
+    has_start = history.size > 2 and abs(history[0]) > 0
+    if not has_start or history[-1] < DIVERGED * abs(history[0]):
+        return False
+    return not history[-1] < STILL_GROWING * history[history.size // 2]
+
+
+def describe_divergence(method: Method, setting: Setting, outcome: Outcome) -> str:
+    is_quantized = outcome.ledger["encodings"].any()
+    if is_quantized and getattr(method, "_has_undamped_controls", False):
+        return (
+            f"quantizer: the run diverged; the control variates of {given_name(type(method))} amplify a quantizer's "
+            "variance at any step size, so use a finer quantizer, or LoCoDL. If exact messages diverge too, reduce "
+            "the step size"
+        )
+    finding = "stepsize: the run diverged; try a smaller step size"
+    if is_quantized:
+        finding += " or a finer quantizer"
+    if setting.wire.mixing is None:
+        finding += ". If the step size comes from a theorem, the problem's L may be too small"
+    return finding
+
+
+def has_harmful_clipping(method: Method, setting: Setting, outcome: Outcome, final: np.ndarray) -> bool:
+    """Whether clipping above the rounding level persists, or may have left an error that the method cannot correct."""
+    if not outcome.ledger["clipped"].any() or has_reached(outcome, ROUNDING):
+        return False
+    if setting.averages:
+        norms = outcome.details["norm"]
+        return not norms[outcome.details["clipped"] > 0].sum() <= BIAS * norms.sum()
+    is_clipped = mark_clipped_steps(method, outcome, final)
+    if setting.recovers or has_reached(outcome, CONVERGED):
+        return bool(is_clipped[3 * is_clipped.size // 4 :].mean() > PERSISTENT)
+    return bool(is_clipped.any())
+
+
+def mark_clipped_steps(method: Method, outcome: Outcome, final: np.ndarray) -> np.ndarray:
+    """For every step, whether it clipped more than rounding errors. Ranges keep shrinking after convergence."""
+    details = outcome.details[outcome.details["norm"] != 0]
+    if not details.size:  # Parts III and IV record no norms, and have fixed bounds
+        return outcome.ledger["clipped"] > 0
+    steps = details["cell"] // outcome.senders
+    norms = details["norm"]
+    is_rounding = norms <= ROUNDING * norms[steps == steps[0]].max()
+    stepsize = getattr(method, "stepsize", None)
+    if isinstance(stepsize, (float, np.ndarray)):  # a run may start close to the minimiser
+        is_rounding |= np.max(stepsize) * norms < RESOLUTION * np.linalg.norm(final)
+    counts = outcome.ledger["clipped"].copy()
+    np.subtract.at(counts, steps[is_rounding], details["clipped"][is_rounding])
+    return counts > 0
+
+
+def has_reached(outcome: Outcome, accuracy: float) -> bool:
+    """Whether the distance to the minimiser is known to have fallen by this factor; on a graph, for all nodes."""
+    distance = np.maximum(outcome.measurements["distance"], np.sqrt(outcome.measurements["error"]))
+    return bool(distance[-1] < accuracy * distance[0])
+
+
+def describe_clipping(setting: Setting, outcome: Outcome) -> str:
+    ledger = outcome.ledger
+    count = f"{ledger['clipped'].sum()} of {ledger['messages'].sum() // setting.copies} vectors"
+    event = f"{count} left the quantizer's domain and were clipped"
+    L = getattr(setting.problem, "L", np.nan)
+    mu = getattr(setting.problem, "mu", np.nan)
+    if setting.relies_on_constants and 0 < mu <= L:
+        return (
+            f"ranges: {event}; the theorem's ranges need true bounds, so try a smaller mu than {mu:.4g}, a larger L "
+            f"than {L:.4g}, or a larger D, the initial distance. If you gave ranges or alpha, enlarge them"
+        )
+    ball = domain(setting.quantizer)
+    bound = "a larger bound" if ball is None else f"a larger bound than {ball[1]:.4g}"
+    if setting.wire.server is not None:
+        return f"uplink, downlink: {event}; give it {bound}"
+    if setting.averages:
+        return f"quantizer: {event}; give it {bound}, and check the oracle's bound"
+    if setting.wire.batches is not None:
+        return f"quantizer: {event}; give it {bound}, or a smaller step size if the models diverge"
+    return f"quantizer: {count} left its domain and were clipped; larger ranges, or a larger bound, leave them room"
+
+
+def advise_on_downlink(setting: Setting) -> str:
+    if setting.wire.server is not None:
+        return "give it a larger bound"
+    return "give it a larger bound, or dqlab.broadcast a larger scale"
+
+
+def oscillates(history: np.ndarray) -> bool:
+    """Whether a history still rises in its last quarter, by more than rounding and about as much as before."""
+    if history.size < SHORTEST_OSCILLATION:
+        return False
+    quarter = history.size // 4
+    rises = np.maximum(history[1:] - history[:-1], 0)
+    late = rises[-quarter:].sum()
+    return bool(late > CONVERGED * abs(history[0] - history[-1]) and 2 * late > rises[-2 * quarter : -quarter].sum())
+
+
+def check_smoothness(problem: Problem, x: np.ndarray) -> str:
+    """Look near x for two points that refute L. Where gradients are bounded, long steps oscillate and do not diverge."""
+    L = getattr(problem, "L", np.nan)
+    if not 0 < L < np.inf:
+        return ""
+    slope = gradient(problem, x)
+    for _ in range(PROBES):
+        length = np.linalg.norm(slope) / L
+        if not CONVERGED * np.linalg.norm(x) < length < np.inf:  # a shorter step would measure rounding errors
+            break
+        x = x - slope / L
+        previous = slope
+        slope = gradient(problem, x)
+        curvature = np.linalg.norm(slope - previous) / length
+        if curvature > 1.1 * L:  # the margin is for gradients in float32
+            return f"problem: the run oscillates; its L = {L:.4g} is too small, and must be at least {curvature:.4g}"
+    return ""
