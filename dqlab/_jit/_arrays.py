@@ -41,6 +41,13 @@ def copy_to(x, place):
         place[i] = x[i]
 
 
+@jit(forceinline=True)
+def copy_scaled(factor, x, place):
+    """``place[:] = factor * x``."""
+    for i in range(x.size):
+        place[i] = factor * x[i]
+
+
 @jit
 def add_scaled(factor, x, place):
     """``place += factor * x``."""

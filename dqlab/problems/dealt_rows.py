@@ -5,6 +5,7 @@ from typing import Any
 import numpy as np
 
 from .. import _checks
+from .._jit._arrays import copy_scaled
 from .._jit._generic import jit
 from ..streams import key
 from .decentralised import draw
@@ -53,8 +54,7 @@ class DealtRows(Smooth):
 
     def sample_gradient(self, i, x, size, rng, out):
         draws, strength = key(rng), self.strength if size > 0 else 0.0
-        for c in range(x.size):  # no array between, which of a million features would cost as much as the rest
-            out[c] = strength * x[c]
+        copy_scaled(strength, x, out)  # no array between, which of a million features would cost as much as the rest
         for k in range(size):
             r = i * self.samples + draw(draws, k, self.samples)
             add_row(self.rows, r, slope(self, row_times(self.rows, r, x), self.y[r]) / size, out)

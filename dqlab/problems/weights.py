@@ -103,9 +103,13 @@ def _weigh_rows(problem, k):
 @remove_weight.register(UnevenLogistic)
 @remove_weight.register(UnevenRobust)
 def _remove_row_weight(problem, k, x, g):
-    weight = compute_scale(problem.starts, k)
+    return _divide_loss_gradient(compute_scale(problem.starts, k), problem.strength, x, g)
+
+
+@jit(forceinline=True)
+def _divide_loss_gradient(weight: float, strength: float, x: Vector, g: Vector) -> Vector:
     for i in range(x.size):
-        penalty = problem.strength * x[i]  # which was not weighted
+        penalty = strength * x[i]  # which was not weighted
         g[i] = (g[i] - penalty) / weight + penalty
     return g
 

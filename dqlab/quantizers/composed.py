@@ -13,7 +13,7 @@ from collections.abc import Callable
 import numpy as np
 
 from .._jit._arrays import copy_to
-from .._jit._generic import generic, unchecked
+from .._jit._generic import generic, jit, unchecked
 from ..bits import DecodeError, Message, check_message, concatenate, split
 from ..protocols import Quantizer, Vector
 from . import covering, moments, verbs, wrapping
@@ -67,7 +67,7 @@ class Composed(_Fields):
     rate = covering.message_rate
     for_worker = wrapping.forward_for_worker("sparsifier")
 
-    def __new__(cls, sparsifier: Sparsifier, values: Quantizer | Callable[[int], Quantizer]) -> Composed:
+    def __new__(cls, sparsifier: Sparsifier, values: Callable[[int], Quantizer] | Quantizer) -> Composed:
         if type(sparsifier) not in (RandK, TopK, PermK):
             raise TypeError(f"sparsifier: expected an instance of RandK, TopK or PermK, got {sparsifier!r}")
         second = values(sparsifier.kept) if callable(values) else values
@@ -110,8 +110,7 @@ class Composed(_Fields):
             raise ValueError("values: its decode returns another number of coordinates than its dim")
         sparse = np.empty(self.indices + count_kept(self.sparsifier, shared), np.int64)
         copy_to(codes[: self.indices], sparse)
-        for j in range(sparse.size - self.indices):
-            sparse[self.indices + j] = np.float32(nearest_single(kept[j], 1.0)).view(np.uint32)
+        _store_singles(np.asarray(kept, np.float64), sparse[self.indices :])
         return decode(self.sparsifier, sparse, scale, shared)
 
     def inside(self, u: Vector, scale: float) -> bool:
@@ -224,3 +223,10 @@ def _read_kept(sparsifier: Sparsifier, shared: int) -> int:
 @count_kept.register(PermK)
 def _count_assigned(sparsifier: PermK, shared: int) -> int:
     return assign_coordinates(sparsifier.workers, sparsifier.dim, sparsifier.worker, shared)[0].size
+
+
+@jit
+def _store_singles(values: Vector, codes: np.ndarray) -> None:
+    """Fill `codes` with the bits of the first values as float32."""
+    for j in range(codes.size):
+        codes[j] = np.float32(nearest_single(values[j], 1.0)).view(np.uint32)

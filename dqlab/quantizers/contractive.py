@@ -7,6 +7,7 @@ from collections import namedtuple
 
 import numpy as np
 
+from .._jit._arrays import copy_scaled
 from ..bits import Message
 from ..protocols import Quantizer, Vector
 from . import covering, moments, verbs, wrapping
@@ -80,8 +81,7 @@ class Contractive(_Fields):
     def decode(self, codes: np.ndarray, scale: float, shared: int) -> Vector:
         inner = decode(self.unbiased, codes, scale, shared)
         q = np.empty(len(inner), type(scale))
-        for i in range(q.size):
-            q[i] = self.factor * np.float64(inner[i])
+        copy_scaled(self.factor, np.asarray(inner, np.float64), q)
         return q
 
     def contraction(self) -> float:

@@ -1,11 +1,8 @@
 """On a plain Python problem, loops over coordinates stay compiled: the interpreted lines do not grow with the dimension."""
 
 import inspect
-import sys
-from collections import Counter
 from collections.abc import Callable
 from functools import partial
-from types import FrameType
 from typing import NamedTuple
 
 import numpy as np
@@ -15,10 +12,10 @@ import dqlab as dq
 from dqlab import quantizers as dqq
 from dqlab.algorithms import METHODS
 from dqlab.protocols import Problem, Quantizer
+from tests.support.interpreted import compare_lines
 
 SMALL = 33
 LARGE = 1025
-SLACK = 50  # lines per function, for branches that depend on the data
 WORKERS = 3
 STEPS = 2
 ON_A_GRAPH = ("GradientTracking", "BEER")
@@ -83,33 +80,9 @@ def prepare_run(name: str, dim: int, kind: Callable[[int], Quantizer] | None, **
     return partial(dq.run, name, problem, steps=STEPS, **options)
 
 
-def count_lines(run: Callable) -> Counter[str]:
-    """The lines that the interpreter executes in a run, by function of dqlab."""
-    lines: Counter[str] = Counter()
-
-    def trace(frame: FrameType, event: str, argument: object) -> Callable | None:
-        module = frame.f_globals.get("__name__", "")
-        if not module.startswith("dqlab."):
-            return None
-        lines[f"{module}.{frame.f_code.co_name}"] += event == "line"
-        return trace
-
-    run()  # compilation is not counted
-    previous = sys.gettrace()
-    sys.settrace(trace)
-    try:
-        run()
-    finally:
-        sys.settrace(previous)
-    return lines
-
-
 def find_growth(name: str, kind: Callable[[int], Quantizer] | None = None, **options: object) -> dict[str, int]:
     """The functions that execute more lines in the larger dimension, and how many more."""
-    small = count_lines(prepare_run(name, SMALL, kind, **options))
-    large = count_lines(prepare_run(name, LARGE, kind, **options))
-    assert small, "nothing was traced"
-    return {function: lines for function, lines in (large - small).items() if lines > SLACK}
+    return compare_lines(*(prepare_run(name, dim, kind, **options) for dim in (SMALL, LARGE)))
 
 
 @pytest.mark.parametrize("name", sorted(METHODS.keys() - {"gossip", "choco_gossip"}))  # these two take no problem

@@ -10,6 +10,7 @@ from typing import Any
 import numpy as np
 
 from ..._jit._generic import jit
+from ..._jit.mixed import keep_library_compiled
 from ...clock import Clock, Link
 from ...clock.exchanges import count_traffic
 from ...clock.timing import MEASURED
@@ -60,6 +61,7 @@ def repeat_gradients(problem, x, count):
     return total
 
 
+@keep_library_compiled()  # as in the run whose seconds are estimated
 def measure(repeat: Callable[[int], Any]) -> float:
     """Seconds per repetition: the least of several timings, less that of a call without any."""
 

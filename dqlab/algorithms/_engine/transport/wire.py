@@ -89,7 +89,7 @@ def _transmit(wire, t, u, worker, scale, via):
     return carry(codec, wire.accounts, np.int64(worker), u, np.float64(scale * factor))
 
 
-@jit(forceinline=True, inner=True)
+@jit(forceinline=True)
 def read_scale(accounts: np.ndarray, worker: int) -> float:
     """The scale at which a worker's quantizer covers the ball that the run's `ranges` give it in this step."""
     account = accounts[worker]
