@@ -15,7 +15,7 @@ INTERRUPTED = 130  # the shell's status for Ctrl-C
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m dqlab.experiments.papers", description=__doc__)
-    parser.add_argument("only", nargs="*", help=f"some of {', '.join(FIGURES)}; by default all")
+    parser.add_argument("only", nargs="*", help=f"some of {', '.join(FIGURES)}; by default all that need no PyTorch")
     parser.add_argument("--out", default="_build/papers", help="the folder to write (default: %(default)s)")
     parser.add_argument("--jobs", type=int, help="the most runs at a time (default: one per core)")
     parser.add_argument("--store", action="store_true", help="also replace the results that the book shows")
@@ -25,7 +25,7 @@ def main() -> None:
     if changes_book and not PAGE_FILES.is_dir():
         parser.error("--store and --redraw need a clone of the repository")
     try:
-        figures = select_figures(arguments.only)
+        figures = select_figures(arguments.only or (list(FIGURES) if arguments.redraw else None))
         results = {} if arguments.redraw else reproduce(figures, arguments.out, jobs=arguments.jobs)
     except (OSError, RuntimeError, ValueError) as error:
         sys.exit(describe_error(error))

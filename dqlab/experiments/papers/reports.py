@@ -87,7 +87,11 @@ def report_transmission(result: Sweep) -> Report:
 
 
 def report_table3(result: Sweep) -> Report:
-    return Report({}, {"": tables.tabulate_table3(result), "-small-weights": tables.tabulate_small_weights(result)})
+    return Report({}, {"": tables.tabulate_table3(result)})
+
+
+def report_wide_table3(result: Sweep) -> Report:
+    return Report({}, {"": tables.tabulate_late_sparsity(result)})
 
 
 REPORTS: dict[str, Callable[..., Report]] = {
@@ -99,6 +103,7 @@ REPORTS: dict[str, Callable[..., Report]] = {
     "xu-5": report_paths,
     "xu-6": report_transmission,
     "xu-table-3": report_table3,
+    "xu-table-3-wide": report_wide_table3,
 }
 
 

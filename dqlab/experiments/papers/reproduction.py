@@ -4,6 +4,7 @@ import os
 import time
 import warnings
 from collections.abc import Sequence
+from importlib.util import find_spec
 from pathlib import Path
 
 from ... import _checks
@@ -31,7 +32,8 @@ def reproduce(
     Parameters
     ----------
     only : str or sequence of str, optional
-        Some of "lin-3", "lin-4", "reisizadeh-5", "reisizadeh-mnist", "xu-4", "xu-5", "xu-6" and "xu-table-3".
+        Some of "lin-3", "lin-4", "reisizadeh-5", "reisizadeh-mnist", "xu-4", "xu-5", "xu-6" and "xu-table-3";
+        by default all of these. "xu-table-3-wide" needs PyTorch, and runs only if you name it.
     folder : str or path-like
         Gets the figures and tables. Their numbers go into ``results``, and the single runs into ``stores``.
     backend, jobs, progress
@@ -45,9 +47,9 @@ def reproduce(
     Raises
     ------
     dqlab.data.DataUnavailable
-        Before any run, with every data set that is missing or incomplete.
+        Before any run, with every data set that is missing or incomplete, and the figures that do not need them.
     RuntimeError
-        If a run fails.
+        If a run fails, or needs PyTorch and cannot find it.
 
     Examples
     --------
@@ -57,7 +59,11 @@ def reproduce(
     figures = select_figures(only)
     names = list(dict.fromkeys(name for figure in figures for name in FIGURES[figure]))
     print_cost(figures)
-    fetch_data(names)
+    if any(map(needs_torch, figures)) and find_spec("torch") is None:
+        raise RuntimeError(
+            "Nothing was run, because PyTorch is missing. Install it with make torch, or pip install torch"
+        )
+    fetch_data(names, figures)
     folder = Path(folder)
     results: dict[str, Sweep] = {}
     for figure in figures:
@@ -75,7 +81,13 @@ def reproduce(
 def select_figures(only: str | Sequence[str] | None) -> list[str]:
     typed = only if isinstance(only, str) else " ".join(only or ())
     names = typed.lower().replace(",", " ").split()
-    return [_checks.choice(name, "only", tuple(FIGURES)) for name in dict.fromkeys(names or FIGURES)]
+    if not names:
+        return [figure for figure in FIGURES if not needs_torch(figure)]
+    return [_checks.choice(name, "only", tuple(FIGURES)) for name in dict.fromkeys(names)]
+
+
+def needs_torch(figure: str) -> bool:
+    return any(EXPERIMENTS[name].needs_torch for name in FIGURES[figure])
 
 
 def print_cost(figures: Sequence[str]) -> None:
@@ -89,15 +101,26 @@ def print_cost(figures: Sequence[str]) -> None:
     print(f"  {'total':<20}{total:4.0f}", flush=True)
 
 
-def fetch_data(names: Sequence[str]) -> None:
-    missing = []
-    for data_set in dict.fromkeys(data_set for name in names for data_set in EXPERIMENTS[name].data):
+def fetch_data(names: Sequence[str], figures: Sequence[str] = ()) -> None:
+    """Get the data of these experiments. The error says which of `figures` can run all the same."""
+    missing = {}
+    for data_set in list_data(names):
         try:
             fetch_whole(data_set)
         except (DataUnavailable, ValueError) as error:
-            missing.append("- " + str(error).removeprefix("data: "))
-    if missing:
-        raise DataUnavailable("\n".join(["Nothing was run, because data are missing or damaged:", *missing]))
+            missing[data_set] = "- " + str(error).removeprefix("data: ")
+    if not missing:
+        return
+    lines = ["Nothing was run, because data are missing or damaged:", *missing.values()]
+    possible = [figure for figure in figures if missing.keys().isdisjoint(list_data(FIGURES[figure]))]
+    if possible:
+        lines.append(f'For the figures that do not need them, run: make papers ONLY="{" ".join(possible)}"')
+        lines.append(f"Without make: python -m dqlab.experiments.papers {' '.join(possible)}")
+    raise DataUnavailable("\n".join(lines))
+
+
+def list_data(names: Sequence[str]) -> list[str]:
+    return list(dict.fromkeys(data_set for name in names for data_set in EXPERIMENTS[name].data))
 
 
 def compute(name: str, options: SweepOptions) -> Sweep:

@@ -10,8 +10,9 @@ from typing import NamedTuple, TypedDict
 import numpy as np
 
 from ... import data
-from ...lab import Sweep
+from ...lab import Sweep, sweep
 from .. import lin, reisizadeh, xu
+from . import _wide_lenet
 
 SEEDS = 5
 INSTANCES = 500
@@ -33,6 +34,7 @@ class Experiment(NamedTuple):
     compute: Callable[[SweepOptions], Sweep]
     data: tuple[str, ...]
     minutes: float  # of processor time, about what the stored result took
+    needs_torch: bool = False  # such an experiment runs only if it is named
 
 
 def run_gaussian(figure: int, options: SweepOptions, instances: int = INSTANCES) -> Sweep:
@@ -87,6 +89,11 @@ def run_table(options: SweepOptions) -> Sweep:
     return result
 
 
+def run_wide_table(options: SweepOptions) -> Sweep:
+    trial = partial(_wide_lenet.train_network, training=data.load("mnist"), test=data.load("mnist_test"))
+    return sweep(trial, {"method": _wide_lenet.ROWS}, 1, 0, **options)
+
+
 EXPERIMENTS = {
     "lin-3-gaussian": Experiment(partial(run_gaussian, 3), (), 1),
     "lin-3-ash331": Experiment(partial(run_ash331, 3), ("ash331",), 1),
@@ -99,6 +106,7 @@ EXPERIMENTS = {
     "xu-4": Experiment(run_histograms, ("cifar10_pair",), 7),
     "xu-5": Experiment(run_paths, ("mnist", "mnist_test"), 68),
     "xu-table-3": Experiment(run_table, ("mnist", "mnist_test"), 185),
+    "xu-table-3-wide": Experiment(run_wide_table, ("mnist", "mnist_test"), 60, needs_torch=True),
 }
 
 # What `make papers ONLY=` takes, and the experiments behind each.
@@ -111,4 +119,5 @@ FIGURES = {
     "xu-5": ("xu-5",),
     "xu-6": ("xu-table-3",),
     "xu-table-3": ("xu-table-3",),
+    "xu-table-3-wide": ("xu-table-3-wide",),
 }

@@ -21,7 +21,8 @@ def read(name: str, folder: str | os.PathLike[str] | None = None) -> Sweep:
     ----------
     name : str
         "lin-3-gaussian", "lin-3-ash331", "lin-4-gaussian", "lin-4-ash331", "reisizadeh-5", "reisizadeh-mnist",
-        "reisizadeh-mnist-equal" (QuanTimed-DSGD alone, with its rivals' weight decay), "xu-4", "xu-5" or "xu-table-3".
+        "reisizadeh-mnist-equal" (QuanTimed-DSGD alone, with its rivals' weight decay), "xu-4", "xu-5", "xu-table-3" or
+        "xu-table-3-wide".
     folder : str or path-like, optional
         The folder that `reproduce` wrote.
 

@@ -66,12 +66,25 @@ def tabulate_table3(result: Sweep) -> DataFrame:
     return table
 
 
-def tabulate_small_weights(result: Sweep) -> DataFrame:
-    """The percentages of weights that are zero and nearly zero, beside the paper's sparsity."""
-    columns = {"sparsity": "zero", "below 1e-4": "≤ 0.0001", "below 1e-3": "≤ 0.001"}
-    table = result.frame.groupby("method", sort=False)[list(columns)].mean().rename(columns=columns)
-    table["paper"] = [xu.TABLE3["MNIST"][method].sparsity for method in table.index]
-    return table.map("{:.1f}".format).rename(index=shorten)
+def tabulate_late_sparsity(result: Sweep) -> DataFrame:
+    """The final percentages of zero and small weights, with their ranges over the last quarter of the run."""
+    import pandas as pd
+
+    rows = {}
+    for method, run in result.frame.groupby("method", sort=False):
+        late = run[run.step >= 0.75 * run.step.max()]
+        printed = xu.TABLE3["MNIST"][method]
+        rows[shorten(method)] = {
+            "paper": f"{printed.sparsity:.1f}",
+            "exact zeros": format_range(late.zero),
+            "at most 0.0001": format_range(late.small),
+            "accuracy (paper)": f"{late.accuracy.iloc[-1]:.2f} ({printed.accuracy:.2f})",
+        }
+    return pd.DataFrame(rows).T.rename_axis("method")
+
+
+def format_range(values: Series) -> str:
+    return f"{values.iloc[-1]:.1f} ({values.min():.1f} to {values.max():.1f})"
 
 
 def tabulate_bits(result: Sweep) -> DataFrame:

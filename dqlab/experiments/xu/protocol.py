@@ -156,6 +156,7 @@ def run_method(
     scaler="max",
     delta=DELTA,
     tensors=None,
+    clip=None,
     **further,
 ):
     """Run one of the eleven methods of Table 3 on a problem.
@@ -181,6 +182,8 @@ def run_method(
     delta : float
     tensors : sequence of int, optional
         Sizes of the parts of the model with a scale of their own.
+    clip : float, optional
+        The standard deviations at which the ternary quantizer clips.
     **further
         For the algorithm: ``x0``, ``record``, ``penalise``, ``feedback``, ``centre`` of QRDA, ...
 
@@ -220,12 +223,12 @@ def run_method(
     if method.family != "prox":
         arguments["delta"] = delta
     if method.quantizer:
-        quantizer = quantizer_of(method.quantizer, problem.dim, rule, scaler, tensors)
+        quantizer = quantizer_of(method.quantizer, problem.dim, rule, scaler, tensors, clip)
         arguments["uplink"], arguments["downlink"] = quantizer, quantizer if method.double else None
     return _ALGORITHMS[method.family](problem, **arguments, **further)
 
 
-def quantizer_of(name, dim, rule="exact", scaler="max", tensors=None):
+def quantizer_of(name, dim, rule="exact", scaler="max", tensors=None, clip=None):
     """The quantizer of a method by its word in ``METHODS``, "ternary" or "threshold".
 
     Examples
@@ -235,5 +238,5 @@ def quantizer_of(name, dim, rule="exact", scaler="max", tensors=None):
     'TernGrad'
     """
     if name == "ternary":
-        return TernGrad(dim, scaler=scaler, tensors=tensors)
+        return TernGrad(dim, scaler=scaler, clip=clip, tensors=tensors)
     return Threshold(dim, rule=rule, tensors=tensors)
