@@ -4,7 +4,7 @@ import functools
 import inspect
 import types
 from collections.abc import Callable
-from typing import Any
+from typing import Any, TypeVar, overload
 
 import numpy as np
 
@@ -28,9 +28,14 @@ from .own import VERBS
 from .verbs import gradient, value
 
 LOOPS_OVER_WORKERS = (node_values, node_gradients, sample_gradients)
+_Class = TypeVar("_Class", bound=type)
 
 
-def problem(cls: type | None = None, *, compiled: bool = True) -> Any:
+@overload
+def problem(cls: _Class, *, compiled: bool = True) -> _Class: ...
+@overload
+def problem(cls: None = None, *, compiled: bool = True) -> Callable[[_Class], _Class]: ...
+def problem(cls: type | None = None, *, compiled: bool = True) -> Callable[..., object]:
     """Class decorator: define an objective, for one worker or for K, as one class that numba compiles.
 
     Parameters

@@ -4,13 +4,20 @@ They are structural: do not derive from them. The decorators `dqlab.quantizer`, 
 describe the optional members.
 """
 
-from collections.abc import Callable
-from typing import TYPE_CHECKING, Protocol, runtime_checkable
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING, Literal, Protocol, runtime_checkable
 
 import numpy as np
 from numpy.typing import NDArray
 
 Vector = NDArray[np.floating]
+
+# A shipped method's constructor takes any of these, but `step` gets a number. The engine recognises such a field by
+# the annotation `float`, so a module that uses this alias must not postpone its annotations.
+if TYPE_CHECKING:
+    Stepsize = float | Literal["theory"] | Sequence[float] | np.ndarray | Callable[[int], float]
+else:
+    Stepsize = float
 
 
 @runtime_checkable
@@ -33,7 +40,7 @@ class Quantizer(Protocol):
         """``encode(u, scale, rng, shared)`` returns the codes of a vector."""
 
     @property
-    def decode(self) -> Callable[..., Vector]:
+    def decode(self) -> Callable[..., np.ndarray]:
         """``decode(codes, scale, shared)`` returns the vector that codes stand for."""
 
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import functools
-from typing import Any
+from collections.abc import Callable
+from typing import Any, TypeVar, overload
 
 import numpy as np
 
@@ -13,9 +14,14 @@ from . import covering, domains, verbs
 from .own import quantizer
 
 LARGEST = float(np.finfo(np.float64).max)
+_Class = TypeVar("_Class", bound=type)
 
 
-def byte_coded(cls: Any = None, *, varies: bool = False) -> Any:
+@overload
+def byte_coded(cls: _Class, *, varies: bool = False) -> _Class: ...
+@overload
+def byte_coded(cls: None = None, *, varies: bool = False) -> Callable[[_Class], _Class]: ...
+def byte_coded(cls: Any = None, *, varies: bool = False) -> Callable[..., object]:
     """Class decorator: `dqlab.quantizer` for a class whose codes are the bytes of its message.
 
     The class has ``nbits``, an ``encode`` that returns uint8, and a ``decode`` that raises `DecodeError` for bytes that

@@ -62,6 +62,7 @@ class EliasQSGD(_Fields):
     """
 
     __slots__ = ()
+    rate: float  # a property that `byte_coded` adds
 
     def __new__(cls, levels: int, dim: int, bucket: int = 512) -> EliasQSGD:
         levels, dim = _checks.integer(levels, "levels", 1), _checks.integer(dim, "dim", 1)

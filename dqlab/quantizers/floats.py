@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections import namedtuple
-from typing import Any
+from typing import Any, TypeVar
 
 import numpy as np
 
@@ -86,6 +86,7 @@ class _Floats(_Fields):
     """The methods of all formats."""
 
     __slots__ = ()
+    rate: float  # a property that `byte_coded` adds
 
     def __getnewargs__(self) -> tuple[Any, ...]:
         return self.dim, self.stochastic
@@ -137,7 +138,10 @@ class _Floats(_Fields):
         return bound_second_moment(self.dim, growth, bound, norm, order)
 
 
-def register_format(cls: Any) -> Any:
+_Class = TypeVar("_Class", bound=type)
+
+
+def register_format(cls: _Class) -> _Class:
     """Class decorator: `byte_coded` for a class that inherits its kernels, since only its own are registered."""
     for name in "randomised encode decode nbits covering_radius relative_variance second_moment_bound".split():
         setattr(cls, name, vars(cls.__base__)[name])

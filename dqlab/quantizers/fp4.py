@@ -164,6 +164,7 @@ class _FP4(_Fields):
     """The methods of both formats."""
 
     __slots__ = ()
+    rate: float  # a property that `byte_coded` adds
 
     def __getnewargs__(self) -> tuple[Any, ...]:
         return self.dim, self.stochastic

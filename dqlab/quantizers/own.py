@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import functools
-from typing import Any
+from collections.abc import Callable
+from typing import Any, TypeVar, overload
 
 from .._jit._generic import Verb, register_methods
 from .._jit.constructors import enforce_constructor
@@ -16,9 +17,14 @@ VERBS = tuple(
     for item in vars(module).values()
     if isinstance(item, Verb) and item.__module__ == module.__name__ and item is not verbs.tail
 )
+_Class = TypeVar("_Class", bound=type)
 
 
-def quantizer(cls: type | None = None, *, compiled: bool = True) -> Any:
+@overload
+def quantizer(cls: _Class, *, compiled: bool = True) -> _Class: ...
+@overload
+def quantizer(cls: None = None, *, compiled: bool = True) -> Callable[[_Class], _Class]: ...
+def quantizer(cls: type | None = None, *, compiled: bool = True) -> Callable[..., object]:
     """Class decorator: this class is a quantizer, and its methods are its kernels.
 
     A message is what `encode` returns, integers below `alphabet`; from these three follow packing into real bits, every

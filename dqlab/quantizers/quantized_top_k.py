@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections import namedtuple
-from typing import Any
+from typing import Any, Self, overload
 
 import numpy as np
 
@@ -58,9 +58,14 @@ class QuantizedTopK(_Fields):
     """
 
     __slots__ = ()
+    rate: float  # a property that `byte_coded` adds
 
+    @overload
+    def __new__(cls, kept: int, dim: int, bits: int = 4) -> Self: ...
+    @overload
+    def __new__(cls, *, k: int, dim: int, bits: int = 4) -> Self: ...
     @accept_k
-    def __new__(cls, kept: int, dim: int, bits: int = 4) -> QuantizedTopK:
+    def __new__(cls, kept: int, dim: int, bits: int = 4) -> Self:
         bits = _checks.integer(bits, "bits", 1)
         if bits > 16 and bits != 32:
             raise ValueError(f"bits: expected 1 to 16, or 32, got {bits}")

@@ -2,6 +2,7 @@
 
 import math
 from collections import namedtuple
+from typing import Self, overload
 
 import numpy as np
 
@@ -46,8 +47,12 @@ class RandK(_Fields):
 
     __slots__ = ()
 
+    @overload
+    def __new__(cls, kept: int, dim: int) -> Self: ...
+    @overload
+    def __new__(cls, *, k: int, dim: int) -> Self: ...
     @accept_k
-    def __new__(cls, kept: int, dim: int) -> "RandK":
+    def __new__(cls, kept: int, dim: int) -> Self:
         return super().__new__(cls, *checked_share(kept, dim))
 
     rate, randomised, unpack = message_rate, False, unpack_sections

@@ -4,7 +4,7 @@ import functools
 import math
 from collections import namedtuple
 from collections.abc import Callable
-from typing import TypeVar
+from typing import Self, TypeVar, overload
 
 import numpy as np
 
@@ -39,7 +39,7 @@ Built = TypeVar("Built")
 
 
 def accept_k(new: Callable[..., Built]) -> Callable[..., Built]:
-    """Decorator of ``__new__``: ``k=``, the field's name, may stand for ``kept=``."""
+    """Decorator of ``__new__``: ``k=``, the field's name, may stand for ``kept=``. Overloads tell editors so."""
 
     @functools.wraps(new)
     def build(cls, *arguments, **options):
@@ -78,8 +78,12 @@ class TopK(_Fields):
 
     __slots__ = ()
 
+    @overload
+    def __new__(cls, kept: int, dim: int) -> Self: ...
+    @overload
+    def __new__(cls, *, k: int, dim: int) -> Self: ...
     @accept_k
-    def __new__(cls, kept: int, dim: int) -> "TopK":
+    def __new__(cls, kept: int, dim: int) -> Self:
         return super().__new__(cls, *checked_share(kept, dim))
 
     rate, randomised, inside = message_rate, False, fits_singles

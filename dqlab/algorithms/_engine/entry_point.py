@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 import math
 from collections.abc import Sequence
-from typing import Any, overload
+from typing import TYPE_CHECKING, Any, overload
 
 import numpy as np
 
@@ -34,6 +34,28 @@ from .transport.exact import DOUBLE, check_exact_bits
 USUAL_STEPS = 200
 Quantizers = Quantizer | Sequence[Quantizer] | None
 
+if TYPE_CHECKING:
+
+    class _FinishedRun(Run):
+        """A `Run` as `run` returns it, so that editors do not ask for a test against None before every use."""
+
+        final: np.ndarray
+        ledger: np.ndarray
+        # These exist if the options ask for them, which no signature can say.
+        iterates: np.ndarray
+        metrics: np.ndarray
+        slope: np.ndarray
+
+    class _AnyRun(_FinishedRun, Any):
+        """A run of any class: editors complete the attributes of `Run`, and accept those of the others."""
+
+    class _FinishedDecentralisedRun(DecentralisedRun):
+        """The counterpart of `_FinishedRun` on a graph."""
+
+        ledger: np.ndarray
+        metrics: np.ndarray
+        models: np.ndarray
+
 
 @overload
 def run(
@@ -46,11 +68,11 @@ def run(
     budget_bits: float | Budget | None = None,
     seed: int = 0,
     **options: object,
-) -> Run: ...
+) -> _FinishedRun: ...
 @overload
-def run(
-    method: Method | type[tuple],
-    problem: Problem,
+def run(  # type: ignore[overload-overlap]  # `mixing` also fits the options of the next form
+    method: Method | type[tuple] | Function | str,
+    problem: Problem | np.ndarray,
     quantizer: Quantizers = None,
     *,
     mixing: Mixing,
@@ -58,7 +80,7 @@ def run(
     budget_bits: float | Budget | None = None,
     seed: int = 0,
     **options: object,
-) -> DecentralisedRun: ...
+) -> _FinishedDecentralisedRun: ...
 # The class of the result depends on the value of a name, and the papers' functions are not annotated.
 @overload
 def run(
@@ -70,7 +92,7 @@ def run(
     budget_bits: float | Budget | None = None,
     seed: int = 0,
     **options: object,
-) -> Any: ...
+) -> _AnyRun: ...
 def run(
     method: Method | type[tuple] | Function | str,
     problem: Problem | np.ndarray,

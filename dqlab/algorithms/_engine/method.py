@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import functools
-from typing import Any
+from collections.abc import Callable
+from typing import TypeVar, overload
 
 from ..._jit._borrowing import borrowed
 from ..._jit._generic import generic, jit, register_methods
@@ -16,6 +17,7 @@ from .traces import record
 from .transport.wire import transmit, transmit_exactly
 
 __all__ = ["first", "loop", "method", "record", "step", "transmit", "transmit_exactly"]
+_Class = TypeVar("_Class", bound=type)
 
 
 @generic(inner=True)
@@ -51,7 +53,11 @@ def loop(method, problem, x0, wire, counter, trace, books):
         polling = poll_signals(t, polling)
 
 
-def method(cls: type | None = None, *, compiled: bool = True) -> Any:
+@overload
+def method(cls: _Class, *, compiled: bool = True) -> _Class: ...
+@overload
+def method(cls: None = None, *, compiled: bool = True) -> Callable[[_Class], _Class]: ...
+def method(cls: type | None = None, *, compiled: bool = True) -> Callable[..., object]:
     """Class decorator: this class is a method, and `dqlab.run` runs it on any problem, over any quantizer.
 
     Parameters

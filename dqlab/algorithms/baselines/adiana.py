@@ -1,6 +1,7 @@
 """DIANA with Nesterov's acceleration."""
 
-from __future__ import annotations
+# In `step`, a `Stepsize` is always a number.
+# mypy: disable-error-code="operator"
 
 from typing import NamedTuple
 
@@ -8,6 +9,7 @@ import numpy as np
 
 from ..._jit._arrays import copy_to
 from ...problems import batch_size, worker_gradient, workers
+from ...protocols import Stepsize
 from .._engine.method import method, transmit
 from .._engine.transport.operations import broadcast, coin
 from ..constants import Constants
@@ -41,7 +43,7 @@ class ADIANA(NamedTuple):
     array([4., 4., 4.])
     """
 
-    stepsize: float
+    stepsize: Stepsize
     memory: float = FROM_THEORY
     chance: float = FROM_THEORY
     mu: float = FROM_THEORY

@@ -3,7 +3,8 @@
 The papers have equal workers. Unequal ones have the same step size here, and every mean over workers is weighted.
 """
 
-from __future__ import annotations
+# In `step`, a `Stepsize` is always a number.
+# mypy: disable-error-code="operator"
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -14,7 +15,7 @@ from ... import _checks
 from ..._jit._arrays import add_scaled, copy_to
 from ..._jit.constructor_errors import name_alias
 from ...problems import local_gradient, worker_weight, workers
-from ...protocols import Method, Problem, Quantizer
+from ...protocols import Method, Problem, Quantizer, Stepsize
 from ...quantizers import Float32, Identity, relative_variance
 from .._engine.method import method, transmit
 from .._engine.options.parameters import check_parameters
@@ -51,7 +52,7 @@ class ProxSkip(NamedTuple):
     array([4., 4., 4.])
     """
 
-    stepsize: float
+    stepsize: Stepsize
     chance: float = FROM_THEORY
 
     @property
@@ -128,7 +129,7 @@ class SCAFFOLD(NamedTuple):
     array([4., 4., 4.])
     """
 
-    stepsize: float
+    stepsize: Stepsize
     local_steps: int
     participants: int | None = None
     outer_stepsize: float = 1.0
@@ -217,7 +218,7 @@ class LoCoDL(NamedTuple):
     array([4., 4., 4.])
     """
 
-    stepsize: float
+    stepsize: Stepsize
     chance: float = FROM_THEORY
     relaxation: float = FROM_THEORY
     memory: float = FROM_THEORY

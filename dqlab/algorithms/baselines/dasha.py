@@ -1,13 +1,12 @@
 """Compressed changes of gradients without exact rounds."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np
 
 from ..._jit._arrays import copy_to, sum_of_rows
 from ...problems import worker_gradient, workers
+from ...protocols import Stepsize
 from .._engine.method import method, transmit
 from .._engine.transport.operations import broadcast
 from ..constants import Constants
@@ -39,7 +38,7 @@ class DASHA(NamedTuple):
     array([4., 4., 4.])
     """
 
-    stepsize: float
+    stepsize: Stepsize
     memory: float = FROM_THEORY
 
     def first(self, problem, x0):

@@ -1,7 +1,5 @@
 """Methods whose workers compress changes of their gradients, with momentum or on minibatches."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -9,6 +7,7 @@ import numpy as np
 from ..._jit._arrays import copy_to, sum_of_rows
 from ...problems import worker_gradient, workers
 from ...problems.minibatches import batch_size, exact_gradient, gradient_change
+from ...protocols import Stepsize
 from ...quantizers import nbits
 from .._engine.method import method, transmit
 from .._engine.options.parameters import check_parameters
@@ -42,7 +41,7 @@ class GradientDifferences(NamedTuple):
     True
     """
 
-    stepsize: float
+    stepsize: Stepsize
     momentum: float = 0.9
     memory: float = 1.0
 
@@ -84,7 +83,7 @@ class EF21SGDM(NamedTuple):
     True
     """
 
-    stepsize: float
+    stepsize: Stepsize
     momentum: float = 0.9
 
     def first(self, problem, x0):
@@ -124,7 +123,7 @@ class VRMARINA(NamedTuple):
     (768, True)
     """
 
-    stepsize: float
+    stepsize: Stepsize
     chance: float | None = None
 
     def first(self, problem, x0):

@@ -1,12 +1,11 @@
 """Compression in both directions, with error feedback on the server's model."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np
 
 from ...problems import worker_gradient, workers
+from ...protocols import Stepsize
 from .._engine.method import method, transmit
 from .._engine.transport.operations import broadcast
 from ..constants import Constants
@@ -39,7 +38,7 @@ class EF21P(NamedTuple):
     array([4., 4., 4.])
     """
 
-    stepsize: float
+    stepsize: Stepsize
     memory: float = FROM_THEORY
 
     def first(self, problem, x0):

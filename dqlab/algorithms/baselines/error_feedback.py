@@ -1,13 +1,12 @@
 """Methods whose workers add their last compression error to their next message."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np
 
 from ..._jit._arrays import copy_to
 from ...problems import worker_gradient, workers
+from ...protocols import Stepsize
 from .._engine.method import method, transmit
 from .._engine.transport.operations import broadcast
 
@@ -35,7 +34,7 @@ class ErrorFeedback(NamedTuple):
     True
     """
 
-    stepsize: float
+    stepsize: Stepsize
     momentum: float = 0.0
 
     def first(self, problem, x0):
@@ -74,7 +73,7 @@ class WorkerDQGD(NamedTuple):
     True
     """
 
-    stepsize: float
+    stepsize: Stepsize
 
     def first(self, problem, x0):
         return x0, np.zeros((workers(problem), x0.size))

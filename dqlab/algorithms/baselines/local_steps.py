@@ -1,7 +1,5 @@
 """Methods whose workers take several steps between two messages: local SGD (FedAvg) and DiLoCo."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -11,6 +9,7 @@ from ..._jit._generic import jit
 from ..._jit.constructor_errors import name_alias
 from ...problems import local_gradient, worker_weight, workers
 from ...problems.local_descent import descend_locally
+from ...protocols import Stepsize
 from .._engine.method import method, transmit
 from .._engine.options.parameters import check_feedback, check_parameters
 from .._engine.options.preparation import prepare
@@ -87,7 +86,7 @@ class LocalSGD(NamedTuple):
     (720, 80.0)
     """
 
-    stepsize: float
+    stepsize: Stepsize
     local_steps: int
     participants: int | None = None
     outer_stepsize: float = 1.0
@@ -146,7 +145,7 @@ class DiLoCo(NamedTuple):
     True
     """
 
-    stepsize: float
+    stepsize: Stepsize
     local_steps: int
     outer_stepsize: float = 0.7
     outer_momentum: float = 0.9

@@ -1,7 +1,5 @@
 """PowerSGD: a gradient is a list of matrices, and two thin factors are sent in place of each."""
 
-from __future__ import annotations
-
 import math
 from typing import Any, NamedTuple
 
@@ -10,6 +8,7 @@ import numpy as np
 from ..._jit._arrays import copy_rows
 from ..._jit._generic import jit
 from ...problems import worker_gradient, workers
+from ...protocols import Stepsize
 from ...quantizers import Identity
 from .._engine.method import method, transmit_exactly
 from .._engine.options.parameters import check_parameters
@@ -57,7 +56,7 @@ class PowerSGD(NamedTuple):
     (640, 320, True)
     """
 
-    stepsize: float
+    stepsize: Stepsize
     rank: int = 1
     momentum: float = 0.0
     shapes: Any = None

@@ -1,13 +1,12 @@
 """Methods whose workers send their gradients and keep no state: SGD, its averaged form, and Adam."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np
 
 from ..._jit._generic import generic, jit
 from ...problems import worker_gradient, workers
+from ...protocols import Stepsize
 from ...quantizers import Float32, Identity
 from .._engine.method import method, transmit
 from .._engine.transport.operations import broadcast
@@ -64,7 +63,7 @@ class SGD(NamedTuple):
     (True, 11200, 5600)
     """
 
-    stepsize: float
+    stepsize: Stepsize
     momentum: float = 0.0
 
     def first(self, problem, x0):
@@ -101,7 +100,7 @@ class AveragedSGD(NamedTuple):
     True
     """
 
-    stepsize: float
+    stepsize: Stepsize
 
     def first(self, problem, x0):
         return x0, x0
@@ -137,7 +136,7 @@ class Adam(NamedTuple):
     array([0.1, 0.1, 0.1])
     """
 
-    stepsize: float
+    stepsize: Stepsize
     beta1: float = 0.9
     beta2: float = 0.999
     eps: float = 1e-8

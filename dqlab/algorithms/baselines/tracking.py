@@ -1,7 +1,5 @@
 """Gradient tracking: decentralised descent without the bias of a constant step size."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np
@@ -9,6 +7,7 @@ import numpy as np
 from ..._jit._arrays import copy_to
 from ..._jit.constructor_errors import name_alias
 from ...problems import worker_gradient
+from ...protocols import Stepsize
 from .._engine.method import method
 from .._engine.transport.operations import exchange, mix
 
@@ -44,7 +43,7 @@ class GradientTracking(NamedTuple):
     True
     """
 
-    stepsize: float
+    stepsize: Stepsize
     epsilon: float = 1.0
 
     def first(self, problem, X0):

@@ -72,6 +72,7 @@ class EntropyCoded(_Fields):
     """
 
     __slots__ = ()
+    rate: float  # a property that `byte_coded` adds
     randomised = False
 
     def __new__(cls, bits: float, dim: int, unbiased: bool = True) -> EntropyCoded:

@@ -85,6 +85,7 @@ class Eden(_Fields):
     """
 
     __slots__ = ()
+    rate: float  # a property that `byte_coded` adds
 
     def __new__(cls, bits: float, dim: int, unbiased: bool = True, fixed_scale: bool = False) -> Eden:
         unbiased, fixed_scale = base.check_flag(unbiased, "unbiased"), base.check_flag(fixed_scale, "fixed_scale")

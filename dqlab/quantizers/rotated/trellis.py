@@ -78,6 +78,7 @@ class Trellis(_Fields):
     """
 
     __slots__ = ()
+    rate: float  # a property that `byte_coded` adds
 
     def __new__(cls, bits: float, dim: int, unbiased: bool = True, states: int = 8) -> Trellis:
         if (states := _checks.integer(states, "states", 1)) not in CHECKS:
