@@ -1,5 +1,6 @@
 """Data files: found in a folder or the cache, or downloaded, and checked against what was published."""
 
+import contextlib
 import hashlib
 import os
 from collections.abc import Callable
@@ -19,6 +20,7 @@ class File(NamedTuple):
     """A file of a data set: its name, its checksum, and its address (None if it cannot be downloaded in this form).
 
     `beside` lists files that must lie in the same folder; they have no `read`. An excerpt has only some of the rows.
+    `mirrors` are tried before `url`; the checksum makes them as safe.
     """
 
     name: str
@@ -27,6 +29,7 @@ class File(NamedTuple):
     read: Callable | None = None  # path, *paths of the files beside -> (X, y)
     beside: tuple = ()
     is_excerpt: bool = False
+    mirrors: tuple[str, ...] = ()
 
 
 def folders():
@@ -74,14 +77,12 @@ def is_offline() -> bool:
 
 def download(name, file):
     """Get the file into the cache, and those beside it, as (file, path)."""
-    import pooch
-
     parts = (*file.beside, file)
     names = " and ".join(part.name for part in parts)
     place = f"as {names}, into {cache()} or into a folder whose path is in the environment variable DQLAB_DATA"
     if file.url is None:
         raise DataUnavailable(f"{name} is in no folder here and has no address to download it from. Put it, {place}")
-    urls = " and ".join(part.url for part in parts)
+    urls = " and ".join(" or ".join((*part.mirrors, part.url)) for part in parts)
     if is_offline():
         raise DataUnavailable(
             f"{name} is in no folder here, and the environment variable DQLAB_OFFLINE forbids downloads. Unset it, or "
@@ -89,13 +90,7 @@ def download(name, file):
         )
     try:
         for part in parts:
-            path = pooch.retrieve(
-                part.url,
-                known_hash=part.checksum,
-                fname=part.name,
-                path=cache(),
-                downloader=pooch.HTTPDownloader(progressbar=True, timeout=30),
-            )
+            path = _retrieve(part)
     except OSError as error:  # requests' exceptions are among them
         raise DataUnavailable(
             f"{name} is in no folder here and cannot be downloaded ({error}). Get {urls} in some other way and put it, "
@@ -107,3 +102,15 @@ def download(name, file):
             f"the server may have sent an error page. Try again later, or get {urls} in some other way and put it, {place}"
         ) from error
     return file, Path(path)
+
+
+def _retrieve(file: File) -> str:
+    """Download from the first address that delivers the right checksum, or raise the error of the last."""
+    import pooch
+
+    downloader = pooch.HTTPDownloader(progressbar=True, timeout=30)
+    options = {"known_hash": file.checksum, "fname": file.name, "path": cache(), "downloader": downloader}
+    for mirror in file.mirrors:
+        with contextlib.suppress(OSError, ValueError):
+            return pooch.retrieve(mirror, **options)
+    return pooch.retrieve(file.url, **options)

@@ -153,6 +153,25 @@ def test_the_setting_decides_whether_an_available_file_is_downloaded(tmp_path, m
     assert (tmp_path / "cache" / "ash331.tar.gz").exists() != forbidden
 
 
+@pytest.mark.parametrize(
+    "served", [{"mirror": b"data"}, {"origin": b"data"}, {"mirror": b"an error page", "origin": b"data"}]
+)
+def test_either_a_mirror_or_the_origin_is_enough(served, tmp_path, monkeypatch):
+    monkeypatch.delenv("DQLAB_OFFLINE")
+    monkeypatch.setattr(files, "cache", lambda: tmp_path / "cache")
+    for name, content in served.items():
+        (tmp_path / name).write_bytes(content)
+    server, address = serve(tmp_path)
+    file = File(
+        "set", "sha256:" + hashlib.sha256(b"data").hexdigest(), f"{address}/origin", mirrors=(f"{address}/mirror",)
+    )
+    try:
+        assert files.download("set", file)[1].read_bytes() == b"data"
+    finally:
+        server.shutdown()
+        server.server_close()
+
+
 def test_download_is_kept_and_checked(tmp_path, monkeypatch):
     cache = tmp_path / "cache"
     monkeypatch.delenv("DQLAB_DATA", raising=False)
