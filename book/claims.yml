@@ -1274,7 +1274,7 @@
 - {id: "reisizadeh:mnist", paper: reisizadeh, kind: Remark, number: "on MNIST, after the authors' code", title: "QuanTimed-DSGD is up to 3 times as fast, says the abstract of MNIST and CIFAR-10 together",
    chapter: collaborative/speedup-in-seconds, label: rei-sec-mnist, function: dqlab.experiments.reisizadeh.figure5,
    test: "tests/papers/reisizadeh/test_claims_figure5.py::test_the_speedup_on_mnist", verdict: reproduced in part,
-   note: "At high target losses, with an equal weight decay for all methods. The code's decay depends on the batch, which lowers the speedup. DSGD ends at the lowest loss."}
+   note: "At high target losses, with an equal weight decay for all methods. The code's decay depends on the batch, which lowers the speedup."}
 - {id: "reisizadeh:figure-5-right", paper: reisizadeh, kind: Figure, number: "5 (right)", title: "One hidden layer of 90 units: 1.7 times sooner",
    chapter: collaborative/speedup-in-seconds, label: rei-sec-figure-5, function: dqlab.experiments.reisizadeh.speedup,
    test: "tests/papers/reisizadeh/test_claims_figure5.py::test_figure_5_right", verdict: agrees on a stand-in,
@@ -1376,7 +1376,7 @@
    test: "tests/papers/xu/test_claims_ternary.py::test_figure_3_the_staircase", verdict: holds}
 - {id: "xu:section-3.5", paper: xu, kind: Remark, number: "Section 3.5", title: "For Gaussian gradients 0.75 mean |v| stands for the best threshold; seven densities",
    chapter: adaptive/ternary-and-threshold, function: dqlab.theory.xu.three_level_table,
-   test: "tests/papers/xu/test_claims_ternary.py::test_section_3_5_the_gaussian_rule_and_seven_densities", verdict: holds with a correction,
+   test: "tests/papers/xu/test_claims_ternary.py::test_section_3_5_the_gaussian_rule_and_seven_densities", verdict: holds,
    note: "Within 0.05 % for a Gaussian, up to 22 % off for sharper peaks, see Errata D22."}
 - {id: "xu:densities-sampled", paper: xu, kind: Remark, number: "Section 3.5", title: "Long random vectors see the constants of their density",
    chapter: adaptive/ternary-and-threshold, function: dqlab.theory.xu.three_level_table,

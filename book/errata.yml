@@ -24,7 +24,8 @@
     Farther away heavy ball may run in a cycle for ever. The products in (137) are governed by the joint spectral radius of
     their matrices; (139) takes the largest spectral radius of a single one.
   evidence: >-
-    With $\mu=1$ and $L=25$ there is a twice continuously differentiable function on which heavy ball repeats
+    The cycle is due to {cite:t}`lessard2016`. On a twice continuously differentiable version of their function, with
+    $\mu=1$ and $L=25$, heavy ball repeats
     $\frac{2592}{1225},\frac{792}{1225},-\frac{2208}{1225}$. Each matrix there has spectral radius $\frac23$, and
     $\rho(A(L)A(\mu))^{1/2}=1.609476$.
   test: tests/papers/lin/test_errata_heavy_ball.py::test_B1_heavy_ball_cycles
@@ -1619,7 +1620,7 @@
   paper: xu
   title: The rule for Gaussian gradients
   place: Section 3.5
-  weight: constant
+  weight: addition
   printed: >-
     For Gaussian entries the optimal threshold is approximated by $0.6\,\sigma$, which equals $0.75\,\E|v|$, without harming
     optimality.
@@ -1842,16 +1843,15 @@
   chapter: adaptive/convolutional-networks
 - id: D35
   paper: xu
-  title: Step size and sparsity of QRDA
-  place: Figure 5, Section 5.1, and the remark at the end of Section 4
+  title: The step size in normalised networks
+  place: Figure 5 and Section 5.1
   weight: reading
   printed: >-
-    For QRDA the sparsity is mainly affected by $\lambda$, and $\eta$ has less effect; in Section 4 it is controlled only through
-    $\lambda$.
+    For QRDA the sparsity is mainly affected by $\lambda$, and $\eta$ has less effect.
   reading: >-
-    The threshold in (17) does not contain $\eta$, and on the paper's network $\eta$ may well have less effect.
+    An observation on the paper's network, where it may well hold.
   correct: >-
-    "Only" is too strong. If only normalised layers are trained and $\epsilon=\delta=0$, the zeros depend on $\eta\lambda$ and $x_1/\eta$.
+    It need not hold on other networks. If only normalised layers are trained and $\epsilon=\delta=0$, the zeros depend on $\eta\lambda$ and $x_1/\eta$.
   evidence: >-
     LeNet, two passes over MNIST, one seed: 4.2 % of the weights are nonzero with Table 2's settings. Ten times $\lambda$
     leaves 1.0 %, and ten times $\eta$ 0.8 %; a tenth leaves 17.9 % and 14.6 %.
@@ -1916,8 +1916,7 @@
     In QCMD adagrad $\eta$ and $\lambda$ control the sparsity of models, while QRDA adagrad controls it only through
     $\lambda$.
   reading: >-
-    Of the two closed forms, only CMD's has $\eta$ in its threshold. And Section 5.1 says of QRDA only that $\eta$ has less
-    effect than $\lambda$.
+    Of the two closed forms, only CMD's has $\eta$ in its threshold. For the weaker claim of Section 5.1, see Errata D35.
   correct: >-
     In a run $\eta$ matters to both, because gradients depend on it. Given the gradients, and from $x_1=0$, it decides no
     zero of either.

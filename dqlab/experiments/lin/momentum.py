@@ -32,6 +32,7 @@ SCHEMES = (
     Scheme(agd, dq_agd, theory.agd_contraction_factor, theory.agd_momentum, theory.dq_agd_contraction_factor),
     Scheme(hb, dq_hb, theory.hb_contraction_factor, theory.hb_momentum, theory.dq_hb_contraction_factor),
 )
+_STALLED = 0.01  # of the progress per step at full speed
 NAMES = {scheme.quantized.label: scheme for scheme in SCHEMES}
 
 
@@ -122,7 +123,8 @@ def transitions(figure, tolerance=0.05):
 
     The first is where the mean factor falls below 1; the second is where it comes within `tolerance` of the level that the
     scheme rests on: the method's sigma, or its mean factor without a quantizer where that is slower. Between two rates of
-    the figure the logarithm of the factor is interpolated. If a level is itself within `tolerance` of 1, the two
+    the figure the logarithm of the factor is interpolated. A run that stalls at the factor 1, as with an odd number of levels,
+    has not converged, and is left out of the interpolation. If a level is itself within `tolerance` of 1, the two
     transitions cannot be told apart. If the quantizer's covering efficiency depends on the rate, the theoretical transitions
     interpolate it between the figure's rates, and take its nearest value outside them.
 
@@ -169,9 +171,9 @@ def transitions(figure, tolerance=0.05):
                 "kappa": kappa,
                 "algorithm": name,
                 "linear": _add_efficiency(theory.momentum_linear_threshold(momentum, 1.0), efficiency),
-                "linear_measured": _first_below(curve, 1.0),
+                "linear_measured": _find_transition(curve, 1.0, level),
                 "lossless": _add_efficiency(theory.momentum_lossless_threshold(sigma, momentum, 1.0), efficiency),
-                "lossless_measured": _first_below(curve, min(level * (1 + tolerance), 1.0)),
+                "lossless_measured": _find_transition(curve, min(level * (1 + tolerance), 1.0), level),
             }
         )
     return pd.DataFrame(rows)
@@ -312,6 +314,19 @@ def _add_efficiency(ideal_threshold, efficiency):
     # A threshold must hold at all higher rates, also if a quantizer with more bits is worse.
     useful_rate = np.minimum.accumulate(useful_rate[::-1])[::-1]
     return float(ideal_threshold + np.interp(ideal_threshold, useful_rate, overhead))
+
+
+def _find_transition(curve, level, best):
+    """`_first_below` without the stalled runs, whose factor 1 hides how fast their ranges grow."""
+    is_stalled = np.abs(np.log(curve["mean"])) < _STALLED * abs(1 - best)
+    if not is_stalled.any():
+        return _first_below(curve, level)
+    last_stall = curve["rate"][is_stalled].max()
+    found = _first_below(curve[~is_stalled], level)
+    if found > last_stall:
+        return found
+    later = curve[curve["rate"] > last_stall]
+    return float(later["rate"].min()) if (later["mean"] < level).all() else math.nan
 
 
 def _first_below(curve, level):

@@ -26,5 +26,8 @@ def test_lin_figure_4(matrix):
     found = lin.transitions(result)
     assert found.linear_measured.tolist() == pytest.approx(found.linear.tolist(), abs=0.2)
     assert found.lossless_measured.tolist() == pytest.approx(found.lossless.tolist(), abs=0.2)
+    for row in found.itertuples():
+        converging = result.frame.query("algorithm == @row.algorithm and rate >= @row.linear_measured")
+        assert converging.factor.max() < 0.999, "a stall is no convergence"
     fastest = result.frame.groupby("algorithm").factor.min()
     assert fastest["AGD"] < fastest["DQ-AGD"] - 0.1
