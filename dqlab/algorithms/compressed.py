@@ -3,7 +3,8 @@
 ``dqlab.run(DIANA(stepsize, memory), problem, quantizer)`` runs them; `dqlab.theory.compressed` has their rates, with proofs.
 """
 
-from __future__ import annotations
+# In `step`, a `Stepsize` is always a number.
+# mypy: disable-error-code="operator"
 
 from typing import NamedTuple
 
@@ -12,6 +13,7 @@ import numpy as np
 from .._jit._arrays import add_scaled, copy_to, sum_of_rows
 from .._jit._generic import jit
 from ..problems import batch_size, exact_gradient, worker_gradient, workers
+from ..protocols import Stepsize
 from ..quantizers import nbits
 from ._engine.method import method, transmit, transmit_exactly
 from ._engine.options.preparation import prepare
@@ -65,7 +67,7 @@ class DIANA(NamedTuple):
     True
     """
 
-    stepsize: float
+    stepsize: Stepsize
     memory: float = FROM_THEORY
     participants: int | None = None
     running_sum: bool = False
@@ -143,7 +145,7 @@ class EF21(NamedTuple):
     True
     """
 
-    stepsize: float
+    stepsize: Stepsize
     momentum: float = 0.0
     participants: int | None = None
     exact_start: bool = False
@@ -210,7 +212,7 @@ class MARINA(NamedTuple):
     True
     """
 
-    stepsize: float
+    stepsize: Stepsize
     chance: float = FROM_THEORY
     participants: int | None = None
 
@@ -297,7 +299,7 @@ class MajorityVote(NamedTuple):
     (True, 3600)
     """
 
-    stepsize: float
+    stepsize: Stepsize
     momentum: float = 0.0
 
     def first(self, problem, x0):

@@ -66,7 +66,8 @@ def convert_label(label: float | str) -> float:
 def _accept_absent(names: Sequence[str], positive: float | str, rows: int, file: str) -> tuple[np.ndarray, str]:
     """Return -1 for every row, with a warning: a test file may lack a class. A misspelt label is refused."""
     refusal = f"positive: expected one of the labels {_some(names)}, got {positive!r}"
-    if not np.isscalar(positive):
+    is_one_label = np.isscalar(positive)
+    if not is_one_label:
         raise ValueError(refusal)
     spelling = _normalise_spelling(str(positive))
     value = convert_label(positive)

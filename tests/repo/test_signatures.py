@@ -68,3 +68,9 @@ def test_a_step_size_is_declared_as_a_float_at_run_time():
     for cls in dq.algorithms.names.CLASSES:
         declared = cls.__annotations__["stepsize"]
         assert getattr(declared, "__forward_arg__", declared) in (float, "float"), cls
+
+
+def test_the_decorators_of_the_papers_methods_return_the_function():
+    for function in filter(inspect.isfunction, dq.algorithms.names.METHODS.values()):
+        for decorator in list_decorators(function):
+            assert_keeps_type(decorator)

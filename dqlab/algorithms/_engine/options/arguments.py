@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 import inspect
 from collections.abc import Callable
-from typing import Any
+from typing import Any, TypeVar, cast
 
 import numpy as np
 
@@ -20,9 +20,10 @@ from ..transport.channels import assign_workers
 
 OF_ALL_RUNS = ("quantizer", "steps", "budget_bits", "seed")  # the keywords of `dqlab.run` itself
 Options = dict[str, Any]  # keyword arguments of `dqlab.run`, not checked yet
+_Function = TypeVar("_Function", bound=Callable[..., object])
 
 
-def shares_options(checks: Callable[..., Any], *without: str) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
+def shares_options(checks: Callable[..., Any], *without: str) -> Callable[[_Function], _Function]:
     """Decorator: a function's ``**options`` are the options of `checks`; help, completion and errors show them by name.
 
     Examples
@@ -36,7 +37,7 @@ def shares_options(checks: Callable[..., Any], *without: str) -> Callable[[Calla
     <Signature (problem, *, steps, stepsize=1.0, seed=0)>
     """
 
-    def mark(function: Callable[..., Any]) -> Callable[..., Any]:
+    def mark(function: _Function) -> _Function:
         signature = inspect.signature(function)
         known = [p for p in signature.parameters.values() if p.kind is not p.VAR_KEYWORD]
         for name, p in inspect.signature(checks).parameters.items():
@@ -54,7 +55,7 @@ def shares_options(checks: Callable[..., Any], *without: str) -> Callable[[Calla
             return function(*arguments, **options)
 
         checked.__signature__ = signature  # type: ignore[attr-defined]
-        return checked
+        return cast(_Function, checked)
 
     return mark
 
