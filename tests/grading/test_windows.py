@@ -4,6 +4,7 @@ import json
 import os
 import subprocess
 import sys
+from unittest import mock
 
 import nbformat
 import pytest
@@ -11,6 +12,7 @@ from click.testing import CliRunner
 
 from dqlab.command import main
 from dqlab.grading import autograder
+from dqlab.grading.execution import one, sandbox
 from tests.conftest import ROOT
 from tests.support.classroom import Classroom
 from tests.support.tiny import tiny
@@ -82,3 +84,20 @@ def test_a_locked_table_is_explained_and_costs_no_mark(name, course, tmp_path, m
     assert result.exit_code == 1 and name in result.output and "Excel" in result.output
     assert room.read(name) == before
     assert room.grade()["q2"] == "3"
+
+
+def test_a_refused_cleanup_does_not_hide_why_grading_failed(course, tmp_path, monkeypatch):
+    grader = autograder.load("tiny", course)
+    job = {"assignment": "tiny", "notebook": grader.solution, "zip": grader.zip, "folder": tmp_path}
+    job |= {"limits": sandbox.Limits()._asdict(), "bubblewrap": False}
+
+    def refuse(path):
+        raise PermissionError(13, "Sharing violation", path)
+
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    monkeypatch.setattr("otter.execute.os", mock.Mock(wraps=os, remove=refuse))
+    monkeypatch.setattr(one, "Watch", mock.Mock())
+    monkeypatch.setattr(one.OneByOne, "preprocess", mock.Mock(side_effect=ValueError("no kernel")))
+    with pytest.raises(RuntimeError, match="otter stopped: ValueError: no kernel"):
+        one.run(job)

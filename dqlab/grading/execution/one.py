@@ -72,7 +72,10 @@ def run(job):
     try:
         results = grade_submission(str(path), str(archive), quiet=True)
     except OSError as error:
-        raise RuntimeError(f"otter stopped: {type(error).__name__}: {error}") from error
+        # After any failure, otter deletes a file that it still has open. Windows refuses, which would hide the failure.
+        is_cleanup = isinstance(error, PermissionError) and error.filename == record.results_path
+        cause = error.__context__ if is_cleanup and error.__context__ else error
+        raise RuntimeError(f"otter stopped: {type(cause).__name__}: {cause}") from error
     finally:
         for part in exchanged:
             part.stop()
