@@ -34,7 +34,6 @@ DQLAB = ("-m", "dqlab.command")
 EXEMPT = {
     "dqlab.command",  # its group of subcommands has the handling
     "book.serve",  # runs without dqlab, prints only ASCII and writes no file
-    "dqlab._jit.caching.kernels",
 }
 
 

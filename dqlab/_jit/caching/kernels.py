@@ -13,6 +13,7 @@ from typing import Any
 import numba
 from numba import config
 
+from ..._console import as_command
 from .. import _linking, features, portable, wheel
 from . import history as cache_history
 from .classes import is_importable
@@ -115,6 +116,7 @@ def _is_cacheable(reach: Reach) -> bool:
 
 
 if __name__ == "__main__":
-    for place in (folder(), get_user_folder()):
-        found = kept(place)
-        print(f"{place}: {len(found)} compiled kernels, {sum(size for _, size, _ in found) / 1e6:.0f} MB")
+    with as_command():
+        for place in (folder(), get_user_folder()):
+            found = kept(place)
+            print(f"{place}: {len(found)} compiled kernels, {sum(size for _, size, _ in found) / 1e6:.0f} MB")

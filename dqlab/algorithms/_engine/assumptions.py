@@ -147,7 +147,7 @@ def describe_clipping(setting: Setting, outcome: Outcome) -> str:
     if setting.wire.server is not None:
         return f"uplink, downlink: {event}; give it {bound}"
     if setting.averages:
-        return f"quantizer: {event}; give it {bound}, and check the oracle's bound"
+        return f"quantizer: {event}; give it (or its gain) {bound}, and check the oracle's bound"
     if setting.wire.batches is not None:
         return f"quantizer: {event}; give it {bound}, or a smaller step size if the models diverge"
     return f"quantizer: {count} left its domain and were clipped; larger ranges, or a larger bound, leave them room"
