@@ -99,7 +99,7 @@ def test_diagnostics_have_an_entry_for_every_step_and_worker(shape, ending, firs
     if ending == "budget":  # the step that does not fit is made, and discarded
         limit = {"budget_bits": np.count_nonzero(inputs) * dq.quantizers.nbits(GRID)}
     outside = inputs / 2 > ranges  # the quantizer's domain is a cube
-    with pytest.warns(UserWarning, match=f"{outside.sum()} of {outside.size} vectors left"):
+    with pytest.warns(UserWarning, match=f"{outside.sum()} of {np.count_nonzero(inputs)} vectors left"):
         run = dq.run(define_method(send_in_turns), PROBLEM, GRID, ranges=given, **limit)
     for one in (dq.algorithms.Run.open(run.save(tmp_path / "run")), pickle.loads(pickle.dumps(run)), run):
         np.testing.assert_array_equal(one.inputs, inputs, strict=True)
