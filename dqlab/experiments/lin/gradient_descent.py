@@ -5,6 +5,7 @@ import functools
 import numpy as np
 
 from ...algorithms import dq_gd, gd, nq_gd
+from ...algorithms._engine.assumptions import silence_findings
 from ...algorithms.ranges import dq_gd_ranges, nq_gd_ranges
 from ...theory import lin as theory
 from .protocol import on_a_matrix, on_random_matrices, row, run_length
@@ -104,6 +105,7 @@ def figure3_data(A, rates, instances=500, seed=0, store=None, backend=None, jobs
     return on_a_matrix(_measure, A, rates, instances, build=build, **options)
 
 
+@silence_findings()  # low rates diverge on purpose; the rows count clipped inputs
 def _measure(problem, x0, family):
     """One instance: a row for every quantizer and every algorithm."""
     D = float(np.linalg.norm(x0 - problem.minimiser))

@@ -6,6 +6,7 @@ import numpy as np
 
 from ... import _checks
 from ...algorithms import dq_fixed_momentum, dq_hb, dq_tmm, hb, tmm
+from ...algorithms._engine.assumptions import silence_findings
 from ...algorithms.ranges import dq_momentum_ranges, hb_path
 from ...problems import FlatStretch
 from ...quantizers import UniformScalar, covering_efficiency, relative_radius
@@ -143,6 +144,7 @@ def _first(itinerary, kappas):
     return brentq(theory.hb_cycle_room, kappas[max(at - 1, 0)], kappas[at], args=(itinerary,), xtol=1e-12)
 
 
+@silence_findings()  # the rows count the clipped inputs
 def heavy_ball_and_triple_momentum(levels, kappa=25.0, dim=8, start=3.3, left=1.0, right=2.0, ramp=0.0, steps=150):
     """DQ-HB and DQ-TMM over the same link, on a function on which heavy ball cycles.
 

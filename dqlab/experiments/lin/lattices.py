@@ -10,6 +10,7 @@ import numpy as np
 
 from ... import _checks
 from ...algorithms import dq_gd
+from ...algorithms._engine.assumptions import silence_findings
 from ...algorithms.ranges import dq_gd_ranges
 from ...lab import sweep
 from ...lattices import named, thickness
@@ -278,6 +279,7 @@ def _rates(rates):
     return sorted({_checks.positive(r, "rates") for r in rates})
 
 
+@silence_findings()  # low rates diverge on purpose; the rows count clipped inputs
 def _trial(stream, code, budget, problem):
     """One instance of a problem with one code."""
     rng, quantizer = stream("problem"), lattice_code(code, budget, problem.dim)

@@ -9,6 +9,7 @@ import numpy as np
 
 from ... import _checks
 from ...algorithms import agd, dq_agd, dq_gd, dq_hb, gd, hb
+from ...algorithms._engine.assumptions import silence_findings
 from ...algorithms._engine.run import SLACK
 from ...algorithms.ranges import agd_path, dq_momentum_ranges, hb_path
 from ...quantizers.covering import relative_radius
@@ -247,6 +248,7 @@ def range_violations_data(A, rates, instances=10, steps=40, seed=0, store=None, 
     return on_a_matrix(measure, A, rates, instances, **options)
 
 
+@silence_findings()  # low rates diverge on purpose; the rows count clipped inputs
 def _measure(problem, x0, family, alpha):
     """One instance of Figure 4: a row for every quantizer and every algorithm."""
     kappa, D = problem.kappa, float(np.linalg.norm(x0 - problem.minimiser))
@@ -264,6 +266,7 @@ def _measure(problem, x0, family, alpha):
     return rows
 
 
+@silence_findings()  # the rows count the clipped inputs
 def _violations(problem, x0, quantizers, steps):
     """One instance of `range_violations`."""
     x0 = x0 - problem.minimiser

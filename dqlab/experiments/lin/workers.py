@@ -7,6 +7,7 @@ import numpy as np
 
 from ... import _checks
 from ...algorithms import ef21_workers, nq_gd_workers
+from ...algorithms._engine.assumptions import silence_findings
 from ...algorithms.ranges import ef21_workers_ranges, nq_gd_workers_ranges
 from ...lab import sweep
 from ...problems import worker_least_squares
@@ -143,6 +144,7 @@ def _sum_rate_instance(stream, sum_rate, L, mu, n):
     return rows
 
 
+@silence_findings()  # low rates diverge on purpose; the rows count clipped inputs
 def _spread_instance(stream, levels, L, mu, n, spread, steps):
     problem = worker_least_squares(L, mu, stream("problem"), n=n, spread=spread)
     x0, q = stream("start").standard_normal(n), UniformScalar(levels, n)
@@ -174,6 +176,7 @@ def _spread_instance(stream, levels, L, mu, n, spread, steps):
     ]
 
 
+@silence_findings()  # low rates diverge on purpose; the rows count clipped inputs
 def _naive(problem, quantizers, x0, steps):
     """A run of Algorithm 4 with the theorem's ranges, passed explicitly to avoid the warning below the threshold."""
     rhos, stepsize = np.array([relative_radius(q) for q in quantizers]), theory.gd_stepsize(problem.L, problem.mu)
