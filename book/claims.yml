@@ -1656,7 +1656,7 @@
 - {id: "xu:table-3-images-cmd", paper: xu, kind: Table, number: "3 (MNIST)", title: "CMD adagrad has 10 to 22 % zeros, more than proximal gradient descent",
    chapter: adaptive/convolutional-networks, label: xu-nets-table-3, function: dqlab.experiments.xu.image_table3,
    test: "tests/papers/xu/test_claims_images.py::test_table_3_cmd_has_few_zeros_but_many_small_weights", verdict: not reproduced,
-   note: "We find less than 2 %, with or without quantization, but many weights that are nearly zero. That the authors used a tolerance is a conjecture."}
+   note: "Our LeNet has less than 2 %, with or without quantization. TensorFlow's wider one comes close to the paper only if weights up to 0.0001 count as zero. That network and the tolerance are our conjecture."}
 - {id: "xu:table-3-images-error", paper: xu, kind: Table, number: "3 (MNIST)", title: "On networks, too, threshold quantization has a smaller error than ternary quantization",
    chapter: adaptive/convolutional-networks, label: xu-nets-table-3, function: dqlab.experiments.xu.orderings,
    test: "tests/papers/xu/test_claims_images.py::test_table_3_images_threshold_has_the_smaller_error", verdict: reproduced,

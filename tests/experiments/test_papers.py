@@ -14,10 +14,10 @@ import pytest
 import dqlab as dq
 from dqlab.data.sets import fetch_whole
 from dqlab.experiments import papers, reisizadeh, xu
-from dqlab.experiments.papers import runs
+from dqlab.experiments.papers import _wide_lenet, reproduction, runs
 from dqlab.experiments.reisizadeh import training
 from dqlab.experiments.xu.protocol import EARLY_STEP
-from tests.support.downloads import FOLDER
+from tests.support.downloads import FOLDER, serve
 
 COMMAND = [sys.executable, "-m", "dqlab.experiments.papers"]
 OPTIONS = runs.SweepOptions(store=None, backend=None, jobs=None, progress=False)
@@ -55,6 +55,32 @@ def test_missing_data_give_one_error_before_any_run(no_data, tmp_path, capsys):
     assert named == ["ash331", "cifar10_pair", "mnist", "mnist_test"]
     assert "Expected processor minutes" in capsys.readouterr().out
     assert not (tmp_path / "out").exists()
+
+
+def test_a_failed_download_names_the_figures_that_can_run(no_data, monkeypatch, tmp_path):
+    server, address = serve(tmp_path)
+    entries = dq.data.registry.entries()
+    archive = entries["cifar10_pair"].files[-1]._replace(url=f"{address}/origin", mirrors=(f"{address}/mirror",))
+    available = dict.fromkeys(entries, entries["diabetes"])
+    available["cifar10_pair"] = entries["cifar10_pair"]._replace(files=(archive,))
+    monkeypatch.setattr(dq.data.registry, "entries", lambda: available)
+    monkeypatch.delenv("DQLAB_OFFLINE")
+    try:
+        with pytest.raises(dq.data.DataUnavailable, match=f"{address}/mirror or {address}/origin") as raised:
+            papers.reproduce(folder=tmp_path / "out")
+    finally:
+        server.shutdown()
+        server.server_close()
+    raised.match('make papers ONLY="lin-3 lin-4 reisizadeh-mnist xu-5 xu-6 xu-table-3"')
+    assert not (tmp_path / "out").exists()
+
+
+def test_only_repeating_the_wide_lenet_needs_torch(monkeypatch, tmp_path):
+    monkeypatch.setitem(sys.modules, "torch", None)
+    assert "xu-table-3-wide" not in reproduction.select_figures(None)
+    assert papers.read("xu-table-3-wide").frame.step.max() == _wide_lenet.STEPS
+    with pytest.raises(RuntimeError, match="PyTorch is missing"):
+        papers.reproduce("xu-table-3-wide", tmp_path)
 
 
 @pytest.mark.parametrize(
@@ -153,6 +179,15 @@ def test_the_first_steps_of_table_3(require):
 def test_the_first_steps_of_figure_5(require):
     stored = require("xu-5").query("method == 'cmd_adagrad' and factor == 10")
     assert_equally_sparse(xu.network_paths("mnist", EARLY_SCALE, [10], ["cmd_adagrad"], trials=1, **OPTIONS), stored)
+
+
+@pytest.mark.exhaustive
+def test_the_first_steps_on_the_wide_lenet(require):
+    pytest.importorskip("torch")
+    stored = require("xu-table-3-wide").query("step == @EARLY_STEP").iloc[0]
+    images = map(dq.data.load, ("mnist", "mnist_test"))
+    again = _wide_lenet.train_network(dq.lab.TrialStream(0, 0), stored.method, *images, steps=EARLY_STEP)[-1]
+    assert [again["zero"], again["small"]] == pytest.approx([stored.zero, stored.small], rel=0.02)
 
 
 def assert_equally_sparse(again, stored):

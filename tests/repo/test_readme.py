@@ -86,15 +86,18 @@ def test_the_table_of_the_papers_quotes_the_stored_results():
         """Our value and the paper's, from "ours ± spread (theirs)"."""
         return float(text.split()[0]), float(text.split()[-1].strip("()"))
 
-    ours, theirs = read_both(read_row("papers/lin-4.csv", "ash331, DQ-GD")["full speed"])
-    assert f"| {theirs:.2f} (theorem) | {ours:.2f} ± 0.2 |" in README
+    ours, theirs = read_both(read_row("papers/lin-3.csv", "ash331, 4")["DQ-GD"])
+    assert f"| {theirs:.3f} (theorem, in the limit) | {ours:.3f} |" in README
     outputs = (ROOT / "book" / "_outputs" / "precision" / "simq-plus.json").read_text(encoding="utf8")
     ours, theirs = re.search(r"d = 1024: (\S+) bits per coordinate \(bound (\S+)\)", outputs).groups()
-    assert f"| ≤ {theirs} | {ours} |" in README
+    assert f"| ≤ {theirs} (bound) | {ours} in 1,024 dimensions" in README
     ours, theirs = (read_row("papers/reisizadeh-5.csv", row)["over Q-DSGD"] for row in ("geometric mean", "paper"))
     assert f"| {theirs} | {ours} |" in README
     rda, cmd = (read_both(read_row("papers/xu-table-3.csv", f"Threshold {one}")["sparsity"]) for one in ("RDA", "CMD"))
-    assert f"| {rda[1]:.1f}, {cmd[1]:.1f} | {rda[0]:.1f}, {cmd[0]:.1f} (not reproduced) |" in README
+    assert f"| {rda[1]:.1f} % | {rda[0]:.1f} % |" in README
+    assert f"| {cmd[1]:.1f} % | **not reproduced:** {cmd[0]:.1f} %" in README
+    wide = read_row("papers/xu-table-3-wide.csv", "Threshold CMD")
+    assert f"LeNet {wide['exact zeros'].split()[0]} %, or {wide['at most 0.0001'].split()[0]} % with" in README
 
 
 def test_the_card_is_drawn(tmp_path, monkeypatch):
