@@ -130,6 +130,7 @@ class Comparison:
             - ``stepsize``, if tuned or theoretical (then the median over trials); ``multiplier``, if tuned;
               ``theorem``, the source of a theoretical step size; and ``edge``, if a tuned value is the smallest or
               largest that was tried.
+            - ``warning``, if trials clipped harmfully, diverged or refuted L; ``sweep.frame`` has the texts.
 
             Ratios mean nothing if losses are negative, or if your metric is maximised or not positive. The metric's
             column, ``low`` and ``high`` are then its arithmetic mean and interval; ``left`` is omitted, and so is the
@@ -156,6 +157,9 @@ class Comparison:
         for column in frame.columns.intersection(TRAFFIC):  # earlier releases did not store them
             table[column] = by_method[column].mean()
         self._add_tuning(table)
+        if "warning" in frame:
+            counts = by_method["warning"].count()
+            table["warning"] = counts.map(lambda count: f"in {count} trial{'s' * (count > 1)}" if count else "")
         return table.iloc[ranking.rank(by_method["score"].mean()[table.index], needed[table.index])]
 
     def standings(self, confidence: float = 0.95) -> pd.DataFrame:

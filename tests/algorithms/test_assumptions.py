@@ -87,6 +87,16 @@ def test_a_small_L_is_named_where_bounded_gradients_only_oscillate():
     assert not observe(dqa.gd, right, stepsize=80 / L)[1], "this oscillates too, but L is not to blame"
 
 
+@pytest.mark.parametrize("record", ["loss", ("loss", 10)])
+@pytest.mark.parametrize("name", ["gd", "agd", "SGD", "dq_adaptive"])
+def test_a_cycle_with_a_constant_loss_names_L(name, record):
+    functions = (lambda x: x @ x / 2 + 19 * np.logaddexp(x, -x).sum(), lambda x: x + 19 * np.tanh(x))
+    for bound, count in ((2, 1), (20, 0)):
+        problem = dq.problems.from_functions(*functions, 2, L=bound, mu=1)
+        _, messages = observe(dq.run, name, problem, stepsize="theory", x0=np.array([1.0, 2.0]), record=record)
+        assert ["L = 2 is too small" in message for message in messages] == [True] * count
+
+
 @pytest.mark.parametrize(("bound", "start", "is_harmful"), [(10, 0, True), (100, 0, False), (100, 150, False)])
 def test_models_beyond_the_bound_of_a_grid(bound, start, is_harmful):
     problem = dq.problems.from_functions([lambda x: (x - 30) @ (x - 30) / 2] * 4, [lambda x: x - 30] * 4, 2)
@@ -127,6 +137,8 @@ def test_a_comparison_names_the_entry_also_from_its_store(tmp_path):
     entries = {"exact": "gd", "8 bits": ("dq_gd", BYTE)}
     for _ in range(2):
         options = {"unit": "steps", "trials": 2, "store": tmp_path, "progress": False}
-        _, (message,) = observe(dq.compare, entries, build_problem(mu=2 * MU), 100, **options)
+        result, (message,) = observe(dq.compare, entries, build_problem(mu=2 * MU), 100, **options)
         assert "'8 bits', in 2 of 2 trials" in message
         assert "smaller mu" in message
+    marks = result.read(tmp_path).table()["warning"]
+    assert marks.to_dict() == {"exact": "", "8 bits": "in 2 trials"}

@@ -13,7 +13,9 @@ import numpy as np
 
 from ... import _checks
 from ..._jit._generic import given_name
-from ...problems import gradient
+from ..._jit.caching.values import is_library
+from ...problems import MeanOfProblems, gradient
+from ...problems.functions import FunctionProblem
 from ...protocols import Method, Problem
 from ...quantizers import domain
 from .options.fields import Scheduled
@@ -26,7 +28,7 @@ PERSISTENT = 0.1  # the fraction of late steps with clipping, above which a meth
 BIAS = 0.02  # the fraction of the summed norms in clipped vectors, above which an average is biased
 DIVERGED = 1e6  # growth of the loss or distance over the whole run
 STILL_GROWING = 100  # and over its second half
-SHORTEST_OSCILLATION = 20  # recorded steps
+SHORTEST_STALL = 20  # steps
 PROBES = 6  # gradient steps that look for a curvature above L
 
 _is_silent = ContextVar("dqlab_silent_findings", default=False)
@@ -59,7 +61,7 @@ def review_run(method: Method, setting: Setting, outcome: Outcome, final: np.nda
             finding = describe_clipping(setting, outcome)
         elif (clipped := outcome.ledger["clipped_down"].sum()) and not has_reached(outcome, ROUNDING):
             finding = f"downlink: {clipped} vectors left its domain and were clipped; {advise_on_downlink(setting)}"
-        elif setting.relies_on_constants and oscillates(history):
+        elif may_rely_on_wrong_L(method, setting) and has_stalled(history, outcome):
             finding = check_smoothness(setting.problem, final)
         else:
             finding = ""
@@ -137,15 +139,17 @@ def describe_clipping(setting: Setting, outcome: Outcome) -> str:
     event = f"{count} left the quantizer's domain and were clipped"
     L = getattr(setting.problem, "L", np.nan)
     mu = getattr(setting.problem, "mu", np.nan)
-    if setting.relies_on_constants and 0 < mu <= L:
+    has_constants = isinstance(L, (int, float)) and isinstance(mu, (int, float))
+    if setting.relies_on_constants and has_constants and 0 < mu <= L:
         return (
             f"ranges: {event}; the theorem's ranges need true bounds, so try a smaller mu than {mu:.4g}, a larger L "
-            f"than {L:.4g}, or a larger D, the initial distance. If you gave ranges or alpha, enlarge them"
+            f"than {L:.4g}, or a larger D, the initial distance. If you gave ranges, or dq_hb's alpha, enlarge them"
         )
     ball = domain(setting.quantizer)
     bound = "a larger bound" if ball is None else f"a larger bound than {ball[1]:.4g}"
     if setting.wire.server is not None:
-        return f"uplink, downlink: {event}; give it {bound}"
+        names = "uplink, downlink" if ledger["clipped_down"].any() else "uplink"
+        return f"{names}: {event}; give it {bound}"
     if setting.averages:
         return f"quantizer: {event}; give it (or its gain) {bound}, and check the oracle's bound"
     if setting.wire.batches is not None:
@@ -159,20 +163,29 @@ def advise_on_downlink(setting: Setting) -> str:
     return "give it a larger bound, or dqlab.broadcast a larger scale"
 
 
-def oscillates(history: np.ndarray) -> bool:
-    """Whether a history still rises in its last quarter, by more than rounding and about as much as before."""
-    if history.size < SHORTEST_OSCILLATION:
+def may_rely_on_wrong_L(method: Method, setting: Setting) -> bool:
+    """A class often stalls at its noise floor, so it is examined only if a user has stated the problem's constants."""
+    if setting.relies_on_constants:
+        return True
+    if setting.wire.mixing is not None or not hasattr(method, "prescribe"):
         return False
-    quarter = history.size // 4
-    rises = np.maximum(history[1:] - history[:-1], 0)
-    late = rises[-quarter:].sum()
-    return bool(late > CONVERGED * abs(history[0] - history[-1]) and 2 * late > rises[-2 * quarter : -quarter].sum())
+    part = setting.problem.problems[0] if isinstance(setting.problem, MeanOfProblems) else setting.problem
+    return gradient.has(part) and (isinstance(part, FunctionProblem) or not is_library(type(part)))
+
+
+def has_stalled(history: np.ndarray, outcome: Outcome) -> bool:
+    """Whether a run has stopped improving, unless it is known to have converged. A cycle may have a constant loss."""
+    if outcome.ledger.size < SHORTEST_STALL or has_reached(outcome, CONVERGED):
+        return False
+    middle = (history.size + 1) // 2
+    progress = history[:middle].min() - history[middle:].max(initial=history[-1])
+    return bool(progress <= CONVERGED * abs(history[0] - history[-1]))
 
 
 def check_smoothness(problem: Problem, x: np.ndarray) -> str:
     """Look near x for two points that refute L. Where gradients are bounded, long steps oscillate and do not diverge."""
     L = getattr(problem, "L", np.nan)
-    if not 0 < L < np.inf:
+    if not isinstance(L, (int, float)) or not 0 < L < np.inf:
         return ""
     slope = gradient(problem, x)
     for _ in range(PROBES):
@@ -184,5 +197,7 @@ def check_smoothness(problem: Problem, x: np.ndarray) -> str:
         slope = gradient(problem, x)
         curvature = np.linalg.norm(slope - previous) / length
         if curvature > 1.1 * L:  # the margin is for gradients in float32
-            return f"problem: the run oscillates; its L = {L:.4g} is too small, and must be at least {curvature:.4g}"
+            if not np.array_equal(slope, gradient(problem, x)):  # noisy gradients refute nothing
+                break
+            return f"problem: the run stalled or oscillates; its L = {L:.4g} is too small, and must be at least {curvature:.4g}"
     return ""

@@ -105,7 +105,6 @@ def figure3_data(A, rates, instances=500, seed=0, store=None, backend=None, jobs
     return on_a_matrix(_measure, A, rates, instances, build=build, **options)
 
 
-@silence_findings()  # low rates diverge on purpose; the rows count clipped inputs
 def _measure(problem, x0, family):
     """One instance: a row for every quantizer and every algorithm."""
     D = float(np.linalg.norm(x0 - problem.minimiser))
@@ -124,10 +123,11 @@ def _measure(problem, x0, family):
         nq_steps, dq_steps = run_length(bounds["NQ-GD"], sigma), run_length(bounds["DQ-GD"], sigma)
         nq_ranges = nq_gd_ranges(problem, D, rho, stepsize, nq_steps)
         dq_ranges = dq_gd_ranges(problem, D, rho, np.full(dq_steps, stepsize))
-        runs = [
-            unquantized,
-            nq_gd(problem, quantizer, x0=x0, steps=nq_steps, ranges=nq_ranges, record=()),
-            dq_gd(problem, quantizer, x0=x0, steps=dq_steps, ranges=dq_ranges, record=()),
-        ]
+        with silence_findings():  # low rates diverge on purpose; the rows count clipped inputs
+            runs = [
+                unquantized,
+                nq_gd(problem, quantizer, x0=x0, steps=nq_steps, ranges=nq_ranges, record=()),
+                dq_gd(problem, quantizer, x0=x0, steps=dq_steps, ranges=dq_ranges, record=()),
+            ]
         rows += [row(run, member, bounds[run.name]) | {"rho": member.efficiency} for run in runs]
     return rows

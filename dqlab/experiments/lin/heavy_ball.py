@@ -144,7 +144,6 @@ def _first(itinerary, kappas):
     return brentq(theory.hb_cycle_room, kappas[max(at - 1, 0)], kappas[at], args=(itinerary,), xtol=1e-12)
 
 
-@silence_findings()  # the rows count the clipped inputs
 def heavy_ball_and_triple_momentum(levels, kappa=25.0, dim=8, start=3.3, left=1.0, right=2.0, ramp=0.0, steps=150):
     """DQ-HB and DQ-TMM over the same link, on a function on which heavy ball cycles.
 
@@ -199,13 +198,14 @@ def heavy_ball_and_triple_momentum(levels, kappa=25.0, dim=8, start=3.3, left=1.
         bounds = theory.hb_contraction_factor(kappa), theory.tmm_contraction_factor(kappa)
         dq_bounds = theory.dq_hb_contraction_factor(kappa, *at), theory.dq_tmm_contraction_factor(kappa, *at)
         printed = dq_momentum_ranges(shrinking, relative_radius(q), heavy.momentum)
-        runs = {
-            "HB": (heavy, bounds[0]),
-            "DQ-HB": (dq_fixed_momentum(problem, q, x0=x0, steps=steps, path=path, **parameters), dq_bounds[0]),
-            "DQ-HB, ranges (46)": (dq_hb(problem, q, x0=x0, steps=steps, ranges=printed), dq_bounds[0]),
-            "TMM": (triple, bounds[1]),
-            "DQ-TMM": (dq_tmm(problem, q, x0=x0, steps=steps), dq_bounds[1]),
-        }
+        with silence_findings():  # the rows count the clipped inputs
+            runs = {
+                "HB": (heavy, bounds[0]),
+                "DQ-HB": (dq_fixed_momentum(problem, q, x0=x0, steps=steps, path=path, **parameters), dq_bounds[0]),
+                "DQ-HB, ranges (46)": (dq_hb(problem, q, x0=x0, steps=steps, ranges=printed), dq_bounds[0]),
+                "TMM": (triple, bounds[1]),
+                "DQ-TMM": (dq_tmm(problem, q, x0=x0, steps=steps), dq_bounds[1]),
+            }
         for name, (run, bound) in runs.items():
             distance = run.distance[-10:].max() / run.distance[0]
             factor, outside = run.contraction_factor(), int(run.outside.sum())

@@ -279,7 +279,6 @@ def _rates(rates):
     return sorted({_checks.positive(r, "rates") for r in rates})
 
 
-@silence_findings()  # low rates diverge on purpose; the rows count clipped inputs
 def _trial(stream, code, budget, problem):
     """One instance of a problem with one code."""
     rng, quantizer = stream("problem"), lattice_code(code, budget, problem.dim)
@@ -290,7 +289,8 @@ def _trial(stream, code, budget, problem):
     steps = run_length(max(sigma, rho), max(sigma, 0.5))
     stepsizes = np.full(steps, theory.gd_stepsize(problem.L, problem.mu))
     ranges = dq_gd_ranges(problem, float(np.linalg.norm(x0 - minimiser)), rho, stepsizes)
-    run = dq_gd(problem, quantizer, x0=x0, steps=steps, ranges=ranges, record=())
+    with silence_findings():  # low rates diverge on purpose; the rows count clipped inputs
+        run = dq_gd(problem, quantizer, x0=x0, steps=steps, ranges=ranges, record=())
     left = float(run.distance[-1] / run.distance[0])
     return {
         "rate": rate(quantizer),

@@ -248,7 +248,6 @@ def range_violations_data(A, rates, instances=10, steps=40, seed=0, store=None, 
     return on_a_matrix(measure, A, rates, instances, **options)
 
 
-@silence_findings()  # low rates diverge on purpose; the rows count clipped inputs
 def _measure(problem, x0, family, alpha):
     """One instance of Figure 4: a row for every quantizer and every algorithm."""
     kappa, D = problem.kappa, float(np.linalg.norm(x0 - problem.minimiser))
@@ -260,13 +259,13 @@ def _measure(problem, x0, family, alpha):
             rho_n = member.efficiency
             bound = scheme.bound(kappa, member.rate, rho_n)
             ranges = _ranges(scheme, problem, member.relative_radius, D, run_length(bound, sigma), alpha)
-            run = scheme.quantized(problem, member.quantizer, x0=x0, steps=ranges.size, ranges=ranges, record=())
+            with silence_findings():  # low rates diverge on purpose; the rows count clipped inputs
+                run = scheme.quantized(problem, member.quantizer, x0=x0, steps=ranges.size, ranges=ranges, record=())
             rows.append(row(unquantized, member, sigma) | {"rho": rho_n})
             rows.append(row(run, member, bound) | {"rho": rho_n})
     return rows
 
 
-@silence_findings()  # the rows count the clipped inputs
 def _violations(problem, x0, quantizers, steps):
     """One instance of `range_violations`."""
     x0 = x0 - problem.minimiser
@@ -278,7 +277,8 @@ def _violations(problem, x0, quantizers, steps):
     for quantizer in quantizers:
         for choice, alpha in (("alpha = 0", 0.0), ("exact", None)):
             ranges = _ranges(scheme, problem, relative_radius(quantizer), D, steps, alpha)
-            run = dq_hb(problem, quantizer, x0=x0, steps=steps, ranges=ranges, record=())
+            with silence_findings():  # the rows count the clipped inputs
+                run = dq_hb(problem, quantizer, x0=x0, steps=steps, ranges=ranges, record=())
             rows.append(
                 {
                     "ranges": choice,

@@ -144,7 +144,6 @@ def _sum_rate_instance(stream, sum_rate, L, mu, n):
     return rows
 
 
-@silence_findings()  # low rates diverge on purpose; the rows count clipped inputs
 def _spread_instance(stream, levels, L, mu, n, spread, steps):
     problem = worker_least_squares(L, mu, stream("problem"), n=n, spread=spread)
     x0, q = stream("start").standard_normal(n), UniformScalar(levels, n)
@@ -153,7 +152,8 @@ def _spread_instance(stream, levels, L, mu, n, spread, steps):
     naive = _naive(problem, [q] * problem.workers, x0, steps)
     rhos = np.full(problem.workers, relative_radius(q))
     ranges = ef21_workers_ranges(problem, D, rhos, naive.stepsize, steps)
-    differences = ef21_workers(problem, q, x0=x0, steps=steps, ranges=ranges, record=())
+    with silence_findings():  # low rates diverge on purpose; the rows count clipped inputs
+        differences = ef21_workers(problem, q, x0=x0, steps=steps, ranges=ranges, record=())
     bounds = (
         (
             naive,
@@ -176,12 +176,12 @@ def _spread_instance(stream, levels, L, mu, n, spread, steps):
     ]
 
 
-@silence_findings()  # low rates diverge on purpose; the rows count clipped inputs
 def _naive(problem, quantizers, x0, steps):
     """A run of Algorithm 4 with the theorem's ranges, passed explicitly to avoid the warning below the threshold."""
     rhos, stepsize = np.array([relative_radius(q) for q in quantizers]), theory.gd_stepsize(problem.L, problem.mu)
     ranges = nq_gd_workers_ranges(problem, problem.reach(x0), rhos, stepsize, steps)
-    return nq_gd_workers(problem, quantizers, x0=x0, steps=steps, ranges=ranges, record=())
+    with silence_findings():  # low rates diverge on purpose; the rows count clipped inputs
+        return nq_gd_workers(problem, quantizers, x0=x0, steps=steps, ranges=ranges, record=())
 
 
 def _steps(factor):
