@@ -87,7 +87,7 @@ def test_the_table_of_the_papers_quotes_the_stored_results():
         return float(text.split()[0]), float(text.split()[-1].strip("()"))
 
     ours, theirs = read_both(read_row("papers/lin-3.csv", "ash331, 4")["DQ-GD"])
-    assert f"| {theirs:.3f} (theorem, in the limit) | {ours:.3f} |" in README
+    assert f"| {theirs:.3f} (theorem, for long runs) | {ours:.3f} |" in README
     outputs = (ROOT / "book" / "_outputs" / "precision" / "simq-plus.json").read_text(encoding="utf8")
     ours, theirs = re.search(r"d = 1024: (\S+) bits per coordinate \(bound (\S+)\)", outputs).groups()
     assert f"| ≤ {theirs} (bound) | {ours} in 1,024 dimensions" in README
@@ -97,7 +97,7 @@ def test_the_table_of_the_papers_quotes_the_stored_results():
     assert f"| {rda[1]:.1f} % | {rda[0]:.1f} % |" in README
     assert f"| {cmd[1]:.1f} % | **not reproduced:** {cmd[0]:.1f} %" in README
     wide = read_row("papers/xu-table-3-wide.csv", "Threshold CMD")
-    assert f"LeNet {wide['exact zeros'].split()[0]} %, or {wide['at most 0.0001'].split()[0]} % with" in README
+    assert f"LeNet: {wide['exact zeros'].split()[0]} %, or {wide['at most 0.0001'].split()[0]} % if" in README
 
 
 def test_the_card_is_drawn(tmp_path, monkeypatch):
