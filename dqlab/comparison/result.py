@@ -158,8 +158,7 @@ class Comparison:
             table[column] = by_method[column].mean()
         self._add_tuning(table)
         if "warning" in frame:
-            counts = by_method["warning"].count()
-            table["warning"] = counts.map(lambda count: f"in {count} trial{'s' * (count > 1)}" if count else "")
+            table["warning"] = by_method["warning"].count().map(lambda count: "yes" if count else "")
         return table.iloc[ranking.rank(by_method["score"].mean()[table.index], needed[table.index])]
 
     def standings(self, confidence: float = 0.95) -> pd.DataFrame:

@@ -141,4 +141,4 @@ def test_a_comparison_names_the_entry_also_from_its_store(tmp_path):
         assert "'8 bits', in 2 of 2 trials" in message
         assert "smaller mu" in message
     marks = result.read(tmp_path).table()["warning"]
-    assert marks.to_dict() == {"exact": "", "8 bits": "in 2 trials"}
+    assert marks.to_dict() == {"exact": "", "8 bits": "yes"}
