@@ -14,8 +14,9 @@ import numpy as np
 from ... import _checks
 from ..._jit._generic import given_name
 from ..._jit.caching.values import is_library
-from ...problems import MeanOfProblems, gradient
+from ...problems import MeanOfProblems, value
 from ...problems.functions import FunctionProblem
+from ...problems.minimiser import read_minimiser
 from ...protocols import Method, Problem
 from ...quantizers import domain
 from .options.fields import Scheduled
@@ -29,7 +30,8 @@ BIAS = 0.02  # the fraction of the summed norms in clipped vectors, above which 
 DIVERGED = 1e6  # growth of the loss or distance over the whole run
 STILL_GROWING = 100  # and over its second half
 SHORTEST_STALL = 20  # steps
-PROBES = 6  # gradient steps that look for a curvature above L
+PROBES = 2.0 ** np.arange(-9, 2)  # multiples of the way to the minimiser or the start; a cycle may have any size
+VALUE_ERROR = 1e-6  # relative, of a loss in float32
 
 _is_silent = ContextVar("dqlab_silent_findings", default=False)
 
@@ -62,7 +64,7 @@ def review_run(method: Method, setting: Setting, outcome: Outcome, final: np.nda
         elif (clipped := outcome.ledger["clipped_down"].sum()) and not has_reached(outcome, ROUNDING):
             finding = f"downlink: {clipped} vectors left its domain and were clipped; {advise_on_downlink(setting)}"
         elif may_rely_on_wrong_L(method, setting) and has_stalled(history, outcome):
-            finding = check_smoothness(setting.problem, final)
+            finding = check_smoothness(setting.problem, final, setting.x0)
         else:
             finding = ""
     report_finding(finding)
@@ -170,7 +172,7 @@ def may_rely_on_wrong_L(method: Method, setting: Setting) -> bool:
     if setting.wire.mixing is not None or not hasattr(method, "prescribe"):
         return False
     part = setting.problem.problems[0] if isinstance(setting.problem, MeanOfProblems) else setting.problem
-    return gradient.has(part) and (isinstance(part, FunctionProblem) or not is_library(type(part)))
+    return isinstance(part, FunctionProblem) or not is_library(type(part))
 
 
 def has_stalled(history: np.ndarray, outcome: Outcome) -> bool:
@@ -182,22 +184,29 @@ def has_stalled(history: np.ndarray, outcome: Outcome) -> bool:
     return bool(progress <= CONVERGED * abs(history[0] - history[-1]))
 
 
-def check_smoothness(problem: Problem, x: np.ndarray) -> str:
-    """Look near x for two points that refute L. Where gradients are bounded, long steps oscillate and do not diverge."""
+def check_smoothness(problem: Problem, final: np.ndarray, x0: np.ndarray) -> str:
+    """Look along a line through the last iterate for a lower loss, and for a curvature that refutes L.
+
+    It uses only values, because a user's gradient may have a state, such as a stream of batches.
+    """
     L = getattr(problem, "L", np.nan)
     if not isinstance(L, (int, float)) or not 0 < L < np.inf:
         return ""
-    slope = gradient(problem, x)
-    for _ in range(PROBES):
-        length = np.linalg.norm(slope) / L
-        if not CONVERGED * np.linalg.norm(x) < length < np.inf:  # a shorter step would measure rounding errors
-            break
-        x = x - slope / L
-        previous = slope
-        slope = gradient(problem, x)
-        curvature = np.linalg.norm(slope - previous) / length
-        if curvature > 1.1 * L:  # the margin is for gradients in float32
-            if not np.array_equal(slope, gradient(problem, x)):  # noisy gradients refute nothing
-                break
-            return f"problem: the run stalled or oscillates; its L = {L:.4g} is too small, and must be at least {curvature:.4g}"
-    return ""
+    minimiser = read_minimiser(problem)
+    direction = (minimiser if minimiser.size == final.size else x0) - final
+    offsets = np.concatenate([-PROBES[::-1], [0], PROBES])
+    try:
+        losses = np.array([value(problem, final + offset * direction) for offset in offsets])
+        last = value(problem, final)
+    except Exception:  # f need not be defined at these points, and the run itself has succeeded
+        return ""
+    error = VALUE_ERROR * np.abs(losses).max()
+    is_deterministic = last == losses[PROBES.size]
+    if not (is_deterministic and losses.min() < last - error):
+        return ""
+    lengths = np.diff(offsets) * np.linalg.norm(direction)
+    curvatures = 2 * np.diff(np.diff(losses) / lengths) / (lengths[1:] + lengths[:-1])
+    curvature = np.max(curvatures - 4 * error / (lengths[1:] * lengths[:-1]))
+    if not curvature > 1.1 * L:  # an L that is nearly right is not the cause
+        return ""
+    return f"problem: the run stalled or oscillates; its L = {L:.4g} is too small, and must be at least {curvature:.4g}"

@@ -63,11 +63,9 @@ def test_table_3_cmd_has_few_zeros_but_many_small_weights():
         fits_a_tolerance = row["below 1e-4"] < xu.TABLE3["MNIST"][method].sparsity < row["below 1e-3"]
         assert fits_a_tolerance == method.startswith(("32-bits CMD", "Threshold"))
 
-
-@pytest.mark.parametrize("method", ["Threshold CMD adagrad", "32-bits CMD adagrad"])
-def test_table_3_on_the_wide_lenet_cmd_needs_a_tolerance(method):
-    late = papers.read("xu-table-3-wide").frame.query("method == @method and step >= 0.75 * step.max()")
-    assert late.zero.max() < late.small.min() < xu.TABLE3["MNIST"][method].sparsity < late.small.max()
+    for method in ("Threshold CMD adagrad", "32-bits CMD adagrad"):
+        late = papers.read("xu-table-3-wide").frame.query("method == @method and step >= 0.75 * step.max()")
+        assert late.zero.max() < late.small.min() < xu.TABLE3["MNIST"][method].sparsity < late.small.max()
 
 
 def test_table_3_images_threshold_has_the_smaller_error():
