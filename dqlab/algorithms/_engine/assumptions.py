@@ -107,20 +107,24 @@ def has_harmful_clipping(method: Method, setting: Setting, outcome: Outcome, fin
     if setting.averages:
         norms = outcome.details["norm"]
         return not norms[outcome.details["clipped"] > 0].sum() <= BIAS * norms.sum()
-    is_clipped = mark_clipped_steps(method, outcome, final)
+    is_clipped = mark_clipped_steps(method, setting, outcome, final)
     if setting.recovers or has_reached(outcome, CONVERGED):
         return bool(is_clipped[3 * is_clipped.size // 4 :].mean() > PERSISTENT)
     return bool(is_clipped.any())
 
 
-def mark_clipped_steps(method: Method, outcome: Outcome, final: np.ndarray) -> np.ndarray:
+def mark_clipped_steps(method: Method, setting: Setting, outcome: Outcome, final: np.ndarray) -> np.ndarray:
     """For every step, whether it clipped more than rounding errors. Ranges keep shrinking after convergence."""
     details = outcome.details[outcome.details["norm"] != 0]
     if not details.size:  # Parts III and IV record no norms, and have fixed bounds
         return outcome.ledger["clipped"] > 0
     steps = details["cell"] // outcome.senders
     norms = details["norm"]
-    is_rounding = norms <= ROUNDING * norms[steps == steps[0]].max()
+    level = ROUNDING * norms[steps == steps[0]].max()
+    is_rounding = norms <= level
+    if setting.ranges.size:  # where a theorem is tight, inputs lie on the boundary
+        rows, columns = setting.ranges.shape
+        is_rounding |= np.abs(norms - setting.ranges[steps % rows, details["cell"] % columns]) <= level
     stepsize = getattr(method, "stepsize", None)
     if isinstance(stepsize, (float, np.ndarray)):  # a run may start close to the minimiser
         is_rounding |= np.max(stepsize) * norms < RESOLUTION * np.linalg.norm(final)

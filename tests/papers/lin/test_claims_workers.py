@@ -81,6 +81,7 @@ def test_equations_59_to_63_the_mean_of_problems():
         assert p.shared == (max(own) < 1e-9) == (spread == 0)  # (62), (63)
 
 
+@pytest.mark.filterwarnings("ignore:.*were clipped")  # on purpose
 def test_converse_with_a_sum_rate():
     """Two workers of one bit each are heard like one of two: at most 2**(RT) iterates after T steps, whatever f is.
 

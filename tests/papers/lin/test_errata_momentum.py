@@ -53,6 +53,7 @@ def test_B4_power_of_zero():
         algorithms.dq_hb(p, q, steps=20, ranges=np.concatenate([[0.0], run.ranges[1:]]))
 
 
+@pytest.mark.filterwarnings("ignore:.*were clipped")  # on purpose
 def test_B5_ranges_with_alpha_0():
     """The paper's experiments set alpha = 0; then inputs leave their ranges."""
     q, counts = quantizers.UniformScalar(1024, 16), []

@@ -44,6 +44,7 @@ def test_the_factor_is_what_counting_allows(rate, kappa, steps):
     ("dim", "kappa", "rate", "steps"),
     [(10_000, 2.0, 0.01, 1500), (10_000, 1000.0, 8.0, 4000), (2, 1000.0, 0.5, 9000), (1, 1.0, 1.0, 30)],
 )
+@pytest.mark.filterwarnings("error:.*were clipped")  # in one dimension, inputs lie on the boundary up to rounding
 def test_the_factor_holds_at_the_far_ends(dim, kappa, rate, steps):
     """From one to ten thousand dimensions, and from a hundredth of a bit to eight."""
     roots = sparse.diags(np.sqrt(np.geomspace(1 / kappa, 1, dim))).tocsr()

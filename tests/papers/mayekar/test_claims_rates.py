@@ -59,6 +59,7 @@ def test_remark_1_mean_square_bounded_oracles():
         assert surely_less(measured(o, quantizer, T), bound)
 
 
+@pytest.mark.filterwarnings("ignore:.*were clipped")  # on purpose
 def test_remark_1_a_bias_is_a_floor():
     """Answers of one in a hundred decide the slope. A gain up to B loses them and stays D beta / 2 above; one up to B sqrt(T) has room."""
     o = rare_oracle(0.01, dim=4, D=2.0)
