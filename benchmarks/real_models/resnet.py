@@ -1,7 +1,6 @@
 """The pretrained ResNet-18 of timm, and the images that it is fine-tuned on."""
 
 import functools
-import warnings
 from collections import OrderedDict
 
 import numpy as np
@@ -11,10 +10,10 @@ from safetensors.torch import load_file
 from torch import Tensor, nn
 
 import dqlab as dq
-from dqlab.data import files, sets
+
+from .photographs import load_photographs
 
 CLASSES = 12
-PHOTOGRAPHS = 2000
 
 
 class Block(nn.Module):
@@ -52,29 +51,16 @@ def load_model() -> nn.Sequential:
     return model
 
 
-def load_photographs() -> tuple[np.ndarray, np.ndarray]:
-    """The excerpt of CIFAR-10 behind the stored results. `dq.data.load` prefers the whole set, whose images differ."""
-    entry = sets._entry("cifar10_pair")
-    excerpt = entry._replace(files=tuple(file for file in entry.files if file.is_excerpt))
-    if files.find(excerpt) is None:
-        warnings.warn(
-            f"{excerpt.files[0].name} is missing, so the results will differ from the stored ones", stacklevel=2
-        )
-        excerpt = entry
-    pixels, labels = sets._read("cifar10_pair", excerpt)
-    return pixels, labels
-
-
 @functools.cache
 def load_examples(side: int) -> tuple[Tensor, Tensor]:
     """Ten classes of MNIST and two of CIFAR-10, shuffled, at `side` x `side` pixels."""
     digits = dq.data.load("digits")
     pixels, kinds = load_photographs()
     grey = torch.tensor(digits.X).reshape(-1, 1, 28, 28).expand(-1, 3, -1, -1)
-    colour = torch.tensor(pixels[:PHOTOGRAPHS]).reshape(-1, 32, 32, 3).permute(0, 3, 1, 2)
+    colour = torch.tensor(pixels).reshape(-1, 32, 32, 3).permute(0, 3, 1, 2)
     resized = [nn.functional.interpolate(part.float() / 255, side, mode="bilinear") for part in (grey, colour)]
     images = (torch.cat(resized) - 0.45) / 0.225  # the mean and standard deviation of ImageNet
-    labels = np.concatenate([digits.y, 10 + (kinds[:PHOTOGRAPHS] > 0)])
+    labels = np.concatenate([digits.y, 10 + (kinds > 0)])
     order = dq.stream(0, "images").permutation(len(labels))
     return images[order], torch.tensor(labels[order]).long()
 

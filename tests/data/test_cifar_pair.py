@@ -8,6 +8,7 @@ import tarfile
 import numpy as np
 import pytest
 
+from benchmarks.real_models import photographs
 from dqlab import data
 from dqlab.data import files, registry
 from dqlab.experiments import papers, reisizadeh, xu
@@ -15,6 +16,7 @@ from dqlab.experiments import papers, reisizadeh, xu
 IMAGES = np.random.default_rng(0).integers(256, size=(300, 32, 32, 3), dtype=np.uint8)
 LABELS = np.random.default_rng(1).permutation(300) % 3
 PAIR = np.flatnonzero(LABELS < 2)
+FIRST_OF_EACH = np.argsort(LABELS, kind="stable").reshape(3, 100)[:2, :50].ravel()  # as in the real excerpt
 EXCERPT, ARRAYS, ARCHIVE = (file.name for file in registry.entries()["cifar10_pair"].files)
 
 
@@ -39,7 +41,7 @@ def pack_archive():
 @pytest.fixture
 def put(monkeypatch, tmp_path):
     """Writes a small version of a file. Of the registry, only the checksums change."""
-    contents = {EXCERPT: pack_arrays(PAIR[:100]), ARRAYS: pack_arrays(PAIR), ARCHIVE: pack_archive()}
+    contents = {EXCERPT: pack_arrays(FIRST_OF_EACH), ARRAYS: pack_arrays(PAIR), ARCHIVE: pack_archive()}
     entry = registry.entries()["cifar10_pair"]
     ours = [file._replace(checksum=f"md5:{hashlib.md5(contents[file.name]).hexdigest()}") for file in entry.files]
     monkeypatch.setitem(registry.entries(), "cifar10_pair", entry._replace(files=tuple(ours)))
@@ -59,6 +61,17 @@ def test_both_whole_files_give_the_same_rows_and_precede_the_excerpt(put, whole,
     found = data.load("cifar10_pair")
     np.testing.assert_array_equal(found.X, IMAGES[PAIR].reshape(200, -1))
     np.testing.assert_array_equal(found.y, 2 * LABELS[PAIR] - 1)
+
+
+@pytest.mark.filterwarnings("error")
+@pytest.mark.parametrize("whole", [ARRAYS, ARCHIVE])
+def test_the_benchmark_gets_the_same_photographs_from_every_file(put, whole, monkeypatch):
+    monkeypatch.setattr(photographs, "PER_CLASS", 50)
+    put(whole)
+    with pytest.warns(UserWarning, match="JPEG copies"):
+        from_whole = photographs.load_photographs()
+    put(EXCERPT)
+    np.testing.assert_equal(photographs.load_photographs(), from_whole)
 
 
 @pytest.mark.filterwarnings("error")
