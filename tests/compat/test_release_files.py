@@ -12,16 +12,18 @@ import dqlab as dq
 from dqlab._book import outputs
 from dqlab.comparison import Comparison
 from dqlab.coursework.challenge import keep
-from dqlab.grading.handing_out import masters
+from dqlab.grading import solution_check
+from dqlab.grading.handing_out import attachments, masters
 from dqlab.grading.state import terms
 from tests.support.ranks import open_launcher
-from tests.support.release_files import chapter, checkpoints, course, hook, marking, read_expected, rounds
-from tests.support.release_files.results import describe, run_command
+from tests.support.release_files import assignment, chapter, checkpoints, course, hook, marking, read_expected, rounds
+from tests.support.release_files.results import describe, run_command, sweep_script
 
 STORED = Path(__file__).parent / "stored"
 RELEASES = sorted(STORED.glob("release-*"))
 PARTS = {"runs", "comparison", "timed", "distortion", "compressed", "hook", "grades", "gradebook", "leaderboard"}
-SINCE_0_7 = {"participants"}
+SINCE_0_9 = {"warnings", "variables", "assignment"}
+SINCE_0_7 = SINCE_0_9 | {"participants"}
 SINCE_0_6 = SINCE_0_7 | {"checkpoints", "chapter"}
 SINCE_0_5 = SINCE_0_6 | {"metrics", "update", "rounds", "reader"}  # tests/browser/test_work.py opens the last
 SINCE_0_4 = SINCE_0_5 | {"metric", "marking"}
@@ -32,6 +34,8 @@ ABSENT = {
     "release-0.4": SINCE_0_5,
     "release-0.5": SINCE_0_6,
     "release-0.6": SINCE_0_7,
+    "release-0.7": SINCE_0_9,
+    "release-0.8": SINCE_0_9,
 }
 
 
@@ -110,6 +114,33 @@ def test_a_saved_timed_comparison_gives_its_table(folder):
 @pytest.mark.parametrize("suffix", ["csv", "npz", "json"])
 def test_a_comparison_by_a_function_is_ranked_without_it(folder, suffix):
     assert_table(Comparison.read(folder / f"results.{suffix}").table(), folder / "table.csv")
+
+
+@for_every("warnings")
+def test_a_saved_run_prints_its_warning(folder):
+    warning = read_expected(folder)
+    assert "diverge" in warning
+    assert warning in repr(dq.algorithms.Run.open(folder / "Run.npz"))
+
+
+@for_every("warnings")
+@pytest.mark.parametrize("suffix", ["csv", "npz", "json"])
+def test_a_saved_comparison_marks_the_entry_that_diverged(folder, suffix):
+    table = Comparison.read(folder / f"results.{suffix}").table()
+    assert table["warning"].to_dict() == {"gd": "", "too large": "yes"}
+    assert_table(table, folder / "table.csv")
+
+
+@for_every("variables")
+def test_a_store_resumes_and_names_the_variable_that_changed(folder, tmp_path, capsys):
+    same = shutil.copytree(folder, tmp_path / "same")
+    before = read_cells(same)
+    assert sweep_script(same / "trials", scale=2.0, changed="keep").frame["y"].tolist() == [3, 5]
+    assert len(before) == 2
+    assert read_cells(same) == before
+    edited = shutil.copytree(folder, tmp_path / "edited")
+    assert sweep_script(edited / "trials", scale=3.0, changed="keep").frame["y"].tolist() == [4, 7]
+    assert "the variable SCALE of the trial" in capsys.readouterr().err
 
 
 @for_every("comparison")
@@ -212,6 +243,20 @@ def test_a_frozen_chapter_needs_no_execution(folder):
     file = outputs.find_outputs(folder, chapter.NAME)
     assert outputs.read_cells(file)[0]["outputs"][0]["text"] == "η = 0.25\n"
     assert outputs.read_values(file, chapter.TEXT) == {"mean:.2f": "0.67"}
+
+
+@for_every("assignment")
+def test_a_solution_stays_checked_until_its_data_change(folder, tmp_path):
+    path = assignment.write_master(tmp_path)
+    shutil.copy(folder / "checked.toml", path.parent)
+    assert not solution_check.is_changed(tmp_path, masters.read(path))
+    path.with_name(assignment.DATA).write_bytes(b"client,rows\n")
+    assert solution_check.is_changed(tmp_path, masters.read(path))
+
+
+@for_every("assignment")
+def test_a_notebook_lists_the_files_that_came_with_it(folder):
+    assert attachments.list_handed_out(folder / "tiny.ipynb") == [assignment.DATA]
 
 
 @pytest.fixture(scope="module")

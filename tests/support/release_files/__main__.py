@@ -9,7 +9,7 @@ from pathlib import Path
 
 import dqlab
 
-from . import chapter, checkpoints, course, hook, marking, reader, results, rounds
+from . import assignment, chapter, checkpoints, course, hook, marking, reader, results, rounds
 
 WRITERS = {
     "runs": results.write_runs,
@@ -18,6 +18,8 @@ WRITERS = {
     "timed": results.write_timed,
     "metric": results.write_metric,
     "metrics": results.write_metrics,
+    "warnings": results.write_warnings,
+    "variables": results.write_variables,
     "distortion": results.write_distortion,
     "compressed": results.write_compressed,
     "update": results.write_update,
@@ -26,6 +28,7 @@ WRITERS = {
     "checkpoints": checkpoints.write_checkpoints,
     "chapter": chapter.write_chapter,
     "reader": reader.write_reader,
+    "assignment": assignment.write_assignment,
     "grades": course.write_grades,
     "gradebook": course.write_gradebook,
     "marking": marking.write_marking,

@@ -28,11 +28,11 @@ Student,ID,SIS User ID,SIS Login ID,Section,Week 3 (7),Assignment 9 (8)
 COMMENT = "Right idea, but “why” is missing"
 
 
-def write_master(root: Path) -> Path:
+def write_master(root: Path, change: dict[str, str] | None = None) -> Path:
     """The tiny master in a project folder. It is not stored: no notebook of the public copy may hold a solution."""
     path = root / "book" / "coursework" / "masters" / "tiny.ipynb"
     path.parent.mkdir(parents=True)
-    nbformat.write(tiny(), path)
+    nbformat.write(tiny(change), path)
     return path
 
 

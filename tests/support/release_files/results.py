@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
+import pytest
 from click.testing import CliRunner
 
 import dqlab as dq
@@ -99,7 +100,8 @@ def save_runs(folder: Path, runs: list[Any]) -> None:
     expected = {}
     for run in runs:
         run.save(folder / type(run).__name__)
-        names = [field.name for field in dataclasses.fields(run)] + ["bits_total", "samples", "epochs"]
+        names = [field.name for field in dataclasses.fields(run) if not field.name.startswith("_")]
+        names += ["bits_total", "samples", "epochs"]
         expected[type(run).__name__] = {name: describe(getattr(run, name)) for name in names}
     write_expected(folder, expected)
 
@@ -144,6 +146,31 @@ def write_metrics(folder: Path) -> None:
     methods = {f"batch {batch}": ("SGD", None, {"stepsize": 0.5, "batch": batch}) for batch in (1, 3)}
     metrics = {"loss": "loss", "norm, é": np.linalg.norm}
     save_comparison(dq.compare(methods, problem, 3, unit="epochs", metric=metrics, trials=2, progress=False), folder)
+
+
+def write_warnings(folder: Path) -> None:
+    """A run and a comparison that diverge, and store their warning."""
+    problem = dq.problems.random_spectrum(5.0, dq.stream(0, "problem"), n=4)
+    too_large = {"stepsize": 5 / problem.L}
+    with pytest.warns(UserWarning, match="diverge"):
+        run = dq.run("gd", problem, steps=20, **too_large)
+    run.save(folder / "Run")
+    write_expected(folder, repr(run).partition("; ")[2].removesuffix(")"))
+    methods = {"too large": ("gd", None, too_large), "gd": "gd"}
+    with pytest.warns(UserWarning, match="diverge"):
+        save_comparison(dq.compare(methods, problem, 20, unit="steps", trials=2, progress=False), folder)
+
+
+def sweep_script(store: Path, scale: float, **options: str) -> dq.lab.Sweep:
+    """Sweep a trial that reads two variables of its script."""
+    script = {"__name__": "__main__", "SCALE": scale, "OFFSET": 1.0}
+    exec("def trial(stream, x):\n    return {'y': SCALE * x + OFFSET}", script)
+    return dq.lab.sweep(script["trial"], {"x": [1, 2]}, trials=1, seed=0, store=store, progress=False, **options)
+
+
+def write_variables(folder: Path) -> None:
+    """A store whose manifest has a digest of each variable."""
+    sweep_script(folder / "trials", scale=2.0)
 
 
 def save_comparison(compared: dq.comparison.Comparison, folder: Path) -> None:
