@@ -52,6 +52,7 @@ def parameters(thing):
     return " ".join(
         marks.get(p.kind, "") + p.name + ("!" if p.default is p.empty and p.kind not in list(marks)[1:] else "")
         for p in signature.parameters.values()
+        if not p.name.startswith("_")
     )
 
 
