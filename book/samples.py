@@ -30,8 +30,9 @@ PATIENCE = 120_000  # milliseconds, in which the page loads Python
 
 
 def photograph(element: Locator) -> Image.Image:
-    floating = ".bd-header-article { visibility: hidden }"
-    return Image.open(io.BytesIO(element.screenshot(style=floating)))
+    # The header floats over the element, and a picture of the button that saves a figure would look like a link.
+    hidden = ".bd-header-article, .dq-save { visibility: hidden }"
+    return Image.open(io.BytesIO(element.screenshot(style=hidden)))
 
 
 def use_lab(page: Page) -> Locator:
