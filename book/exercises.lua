@@ -24,16 +24,22 @@ local function keep_exercises(notebook)
   local kept = pandoc.List()
   local is_in_exercise = false
   local is_kept = false
+  local is_in_hint = false
   for _, block in ipairs(list_blocks(notebook.blocks)) do
-    if block.t == "Header" then
-      local title = pandoc.utils.stringify(block)
+    local title = block.t == "Header" and pandoc.utils.stringify(block)
+    local ends_hint = is_in_hint and title == "Continued" -- this heading only closes a fold; the exercise goes on
+    if ends_hint then
+      is_in_hint = false
+      is_kept = true
+    elseif title then
+      is_in_hint = is_in_exercise and title:find("^Hint")
       local is_exercise = title:find("^Exercise %d")
       local is_answer = is_in_exercise and (title:find("^Hint") or title:find("^Solution"))
       is_in_exercise = is_exercise or is_answer
       is_kept = is_exercise or (is_answer and notebook.meta.solutions)
       block.level = is_exercise and 2 or 3
     end
-    if is_kept then
+    if is_kept and not ends_hint then
       kept:insert(block)
     end
   end

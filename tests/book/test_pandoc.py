@@ -48,6 +48,7 @@ def test_the_sheet_has_every_exercise_and_solutions_only_on_request(sources, nam
 
 
 @needs_pandoc
-def test_the_sheet_has_the_code_to_complete(sources):
-    sheet = convert_exercises(Copy(sources, EXAMPLE, []).convert())
+@pytest.mark.parametrize("name", [EXAMPLE, pytest.param("precision/gain-and-shape.ipynb", id="after a hint")])
+def test_the_sheet_has_the_code_to_complete(sources, name):
+    sheet = convert_exercises(Copy(sources, name, []).convert())
     assert "NotImplementedError" in sheet
