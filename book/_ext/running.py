@@ -25,6 +25,8 @@ from dqlab._book.outputs import EXECUTED
 
 TIMEOUT = 600  # seconds for one cell; a busy machine is slow, and not wrong
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
+# At exit, ipykernel closes a socket on which its control thread may still be sending, which prints a traceback.
+AWAIT_CONTROL_THREAD = "__import__('atexit').register(get_ipython().kernel.control_thread.join, 5);"
 
 
 class Ran(NamedTuple):
@@ -61,6 +63,7 @@ def run(notebook: NotebookNode, folder: Path) -> float:
         manager = AsyncKernelManager(kernel_name="python3", connection_file=f"{private}/kernel.json", **sockets)
         # What a cell prints is one block, in however many pieces it arrives.
         client = NotebookClient(notebook, km=manager, timeout=TIMEOUT, on_cell_executed=note, coalesce_streams=True)
+        client.extra_arguments = [f"--IPKernelApp.exec_lines={AWAIT_CONTROL_THREAD}"]
         variables = environment() | hide_personal_settings(Path(private))
         client.execute(cwd=str(folder), env=variables, cleanup_kc=True)  # or the kernel would outlive its chapter
     return spent[0]

@@ -158,6 +158,25 @@ def test_chapters_run_side_by_side_and_one_that_fails_is_explained(house, capfd,
     assert "make book ONLY=book/part/two.ipynb" in said
 
 
+SLOW_CONTROL_THREAD = """
+import time
+
+def publish_late(status, channel, *rest, kernel=get_ipython().kernel, sleep=time.sleep):
+    if (status, channel) == ("idle", "control"):
+        sleep(0.5)
+        assert not kernel.iopub_thread.closed
+    type(kernel)._publish_status(kernel, status, channel, *rest)
+
+get_ipython().kernel._publish_status = publish_late
+"""
+
+
+def test_a_slow_kernel_sends_its_last_message_before_it_closes_the_socket(tmp_path, capfd):
+    notebook = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(SLOW_CONTROL_THREAD)])
+    running.run(notebook, tmp_path)
+    assert capfd.readouterr().err == ""
+
+
 def test_chapters_run_over_tcp_where_there_is_no_ipc_as_on_windows(tmp_path, monkeypatch):
     monkeypatch.setattr(running, "zmq", SimpleNamespace(has=lambda capability: False))
     cell = nbformat.v4.new_code_cell("import ipykernel; print(ipykernel.get_connection_info(unpack=True)['transport'])")
