@@ -75,6 +75,7 @@ ONE_OF_EACH = """() => {
     };
     const visit = (box, around) => {
         if (box.matches('script, style') || !box.textContent.trim() && !box.querySelector('input')) return false;
+        if (box.isContentEditable) return true;  // CodeMirror would take a missing word for an edit, which dims the lab
         const path = around + '>' + look(box);
         const inside = [...box.children].map(child => visit(child, path));
         const fresh = !seen.has(path) || inside.includes(true);
