@@ -70,6 +70,8 @@ def save_side_by_side(pictures: list[Image.Image], target: Path) -> None:
 def photograph_workbench(browser: Browser, height: int) -> Image.Image:
     """The controls, the figure and the table, at this height."""
     with tempfile.TemporaryDirectory() as folder, workbench.open_workbench(browser, Path(folder)) as page:
+        page.set_viewport_size({"width": 1300, "height": 1100})  # the status bar would cover the table's last row
+        page.wait_for_function("document.querySelector('#jp-main-statusbar').getBoundingClientRect().top > 1000")
         box = page.locator(".dq-bench").bounding_box()
         table = page.locator(".dq-bench .dq-table").bounding_box()
         box["height"] = table["y"] + table["height"] - box["y"]
