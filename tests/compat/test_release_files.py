@@ -2,7 +2,6 @@
 
 import runpy
 import shutil
-from pathlib import Path
 
 import numpy as np
 import pandas as pd
@@ -15,14 +14,29 @@ from dqlab.coursework.challenge import keep
 from dqlab.grading import solution_check
 from dqlab.grading.handing_out import attachments, masters
 from dqlab.grading.state import terms
+from dqlab.workbench._questions.catalogue import QUESTIONS
+from tests.support import stand_ins
+from tests.support.book import script
 from tests.support.ranks import open_launcher
-from tests.support.release_files import assignment, chapter, checkpoints, course, hook, marking, read_expected, rounds
-from tests.support.release_files.results import describe, run_command, sweep_script
+from tests.support.release_files import (
+    STORED,
+    assignment,
+    chapter,
+    checkpoints,
+    course,
+    hook,
+    list_releases,
+    marking,
+    read_expected,
+    rounds,
+    workspace,
+)
+from tests.support.release_files.results import describe, run_command, sweep_bounds, sweep_script
 
-STORED = Path(__file__).parent / "stored"
-RELEASES = sorted(STORED.glob("release-*"))
+RELEASES = list_releases()
 PARTS = {"runs", "comparison", "timed", "distortion", "compressed", "hook", "grades", "gradebook", "leaderboard"}
-SINCE_0_9 = {"warnings", "variables", "assignment"}
+SINCE_0_10 = {"findings", "question", "second-tries", "workspace"}
+SINCE_0_9 = SINCE_0_10 | {"warnings", "variables", "assignment"}
 SINCE_0_7 = SINCE_0_9 | {"participants"}
 SINCE_0_6 = SINCE_0_7 | {"checkpoints", "chapter"}
 SINCE_0_5 = SINCE_0_6 | {"metrics", "update", "rounds", "reader"}  # tests/browser/test_work.py opens the last
@@ -36,6 +50,7 @@ ABSENT = {
     "release-0.6": SINCE_0_7,
     "release-0.7": SINCE_0_9,
     "release-0.8": SINCE_0_9,
+    "release-0.9": SINCE_0_10,
 }
 
 
@@ -75,7 +90,7 @@ def read_cells(folder):
 
 def test_the_current_release_is_stored():
     version = ".".join(dq.__version__.split(".")[:2])
-    assert STORED / f"release-{version}" in RELEASES and (STORED / f"interface-{version}.json").is_file()
+    assert RELEASES[-1].name == f"release-{version}" and (STORED / f"interface-{version}.json").is_file()
     for release in RELEASES:
         assert {path.name for path in release.iterdir() if path.is_dir()} == PARTS - ABSENT.get(release.name, set())
 
@@ -141,6 +156,39 @@ def test_a_store_resumes_and_names_the_variable_that_changed(folder, tmp_path, c
     edited = shutil.copytree(folder, tmp_path / "edited")
     assert sweep_script(edited / "trials", scale=3.0, changed="keep").frame["y"].tolist() == [4, 7]
     assert "the variable SCALE of the trial" in capsys.readouterr().err
+
+
+@for_every("findings")
+@pytest.mark.parametrize("name", ["results.csv", "results.npz", "results.json", "trials"])
+def test_a_sweep_has_its_findings(folder, name):
+    swept = dq.lab.Sweep.read(folder / name)
+    assert swept.frame["D"].tolist() == [0.05, 10.0]
+    assert swept.meta["findings"] == read_expected(folder)
+
+
+@for_every("findings")
+def test_a_store_warns_again_without_computing(folder, tmp_path):
+    copy = shutil.copytree(folder, tmp_path / "results")
+    before = read_cells(copy)
+    assert sweep_bounds(copy / "trials", changed="keep").meta["findings"] == read_expected(folder)
+    assert len(before) == 2
+    assert read_cells(copy) == before
+
+
+@for_every("question", slow=True)
+@pytest.mark.parametrize("name", ["own.toml", "export/experiment.toml"])
+def test_a_question_gives_the_same_table_and_an_answer(folder, name, tmp_path):
+    file = folder / name
+    printed = run_command("run", file, "--out", tmp_path, "--jobs", 1)
+    assert QUESTIONS["sparsity"].title in printed
+    assert_table(pd.read_csv(tmp_path / "table.csv", index_col=0), file.with_name("table.csv"))
+
+
+@for_every("question", slow=True)
+def test_an_export_of_the_workbench_opens_and_its_script_repeats_it(folder, monkeypatch):
+    monkeypatch.chdir(folder / "export")
+    assert_table(Comparison.read("results.csv").table(), "table.csv")
+    assert_table(run_script("compare.py"), "table.csv")
 
 
 @for_every("comparison")
@@ -245,6 +293,17 @@ def test_a_frozen_chapter_needs_no_execution(folder):
     assert outputs.read_values(file, chapter.TEXT) == {"mean:.2f": "0.67"}
 
 
+@for_every("workspace")
+def test_make_lab_updates_an_opened_notebook_and_keeps_an_edited_one(folder, tmp_path):
+    copy = shutil.copytree(folder, tmp_path / "notebooks")
+    make_lab = script("workspace")
+    written = make_lab.read_manifest(copy / make_lab.MANIFEST)
+    for name in (workspace.OPENED, workspace.EDITED):
+        make_lab.update_file(copy, name, b"a later edition", written)
+    assert (copy / workspace.OPENED).read_bytes() == b"a later edition"
+    assert (copy / workspace.EDITED).read_bytes() == (folder / workspace.EDITED).read_bytes()
+
+
 @for_every("assignment")
 def test_a_solution_stays_checked_until_its_data_change(folder, tmp_path):
     path = assignment.write_master(tmp_path)
@@ -285,6 +344,17 @@ def test_a_gradebook_is_filled_in_the_column_that_was_chosen_before(folder, proj
     course.grade_folder(copy, project)
     assert (copy / "out" / "gradebook.csv").read_bytes() == (folder / "out" / "gradebook.csv").read_bytes()
     assert float(pd.read_csv(copy / "out" / "gradebook.csv")["Week 3 (7)"].iloc[-1]) == 5.5 / 7 * 14
+
+
+@for_every("second-tries", slow=True)
+def test_points_from_second_tries_stay(folder, tmp_path):
+    copy = shutil.copytree(folder, tmp_path / "course")
+    (copy / "out" / "grades.csv").unlink()
+    stand_ins.write_assignment(tmp_path)
+    course.grade_folder(copy, tmp_path)
+    stored, found = (course.read_rows(one / "out" / "grades.csv")["ada"] for one in (folder, copy))
+    assert (found["q1"], found["q3"]) == ("1", "4")
+    assert stored.items() <= found.items()
 
 
 @for_every("marking", slow=True)

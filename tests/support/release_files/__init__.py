@@ -1,12 +1,21 @@
 """One small example of every format that users store, with the values that it must give when it is reopened.
 
-At a release, after setting the version: ``python -m tests.support.release_files tests/compat/stored/release-0.7``.
+At a release, after setting the version: ``python -m tests.support.release_files tests/compat/stored/release-0.10``.
 tests/compat/test_release_files.py opens every such folder. Never rewrite the folder of a published release.
 """
 
 import json
 from pathlib import Path
 from typing import Any
+
+from packaging.version import Version
+
+STORED = Path(__file__).parents[2] / "compat" / "stored"
+
+
+def list_releases() -> list[Path]:
+    """Return the folders of all releases, the oldest first. As text, 0.10 would precede 0.2."""
+    return sorted(STORED.glob("release-*"), key=lambda folder: Version(folder.name.removeprefix("release-")))
 
 
 def write_expected(folder: Path, values: Any) -> None:

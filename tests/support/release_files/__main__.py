@@ -9,7 +9,7 @@ from pathlib import Path
 
 import dqlab
 
-from . import assignment, chapter, checkpoints, course, hook, marking, reader, results, rounds
+from . import assignment, chapter, checkpoints, course, hook, marking, question, reader, results, rounds, workspace
 
 WRITERS = {
     "runs": results.write_runs,
@@ -20,6 +20,8 @@ WRITERS = {
     "metrics": results.write_metrics,
     "warnings": results.write_warnings,
     "variables": results.write_variables,
+    "findings": results.write_findings,
+    "question": question.write_question,
     "distortion": results.write_distortion,
     "compressed": results.write_compressed,
     "update": results.write_update,
@@ -28,9 +30,11 @@ WRITERS = {
     "checkpoints": checkpoints.write_checkpoints,
     "chapter": chapter.write_chapter,
     "reader": reader.write_reader,
+    "workspace": workspace.write_workspace,
     "assignment": assignment.write_assignment,
     "grades": course.write_grades,
     "gradebook": course.write_gradebook,
+    "second-tries": course.write_second_tries,
     "marking": marking.write_marking,
     "leaderboard": course.write_leaderboard,
 }

@@ -16,10 +16,12 @@ from dqlab.coursework.challenge import baselines, processes, scoring
 from dqlab.grading import assignments, grade, leaderboard
 from dqlab.grading.handing_out import masters
 
+from .. import stand_ins
 from ..challenge import _short
 from ..tiny import tiny
 
 STARTER = Path(__file__).parents[3] / "book" / "coursework" / "my_quantizer.py"
+ROSTER = "student_id,name\nada,Ada Example\n"
 CANVAS = """\
 Student,ID,SIS User ID,SIS Login ID,Section,Week 3 (7),Assignment 9 (8)
     Points Possible,,,,,14.00,7.00
@@ -59,7 +61,7 @@ def read_rows(path: Path) -> dict[str, dict[str, str]]:
         return {row["student"]: row for row in csv.DictReader(file)}
 
 
-def write_grades(folder: Path, roster: str = "student_id,name\nada,Ada Example\n", **options: Any) -> None:
+def write_grades(folder: Path, roster: str = ROSTER, **options: Any) -> None:
     (folder / "submissions").mkdir()
     (folder / "roster.csv").write_text(roster, encoding="utf8")
     with tempfile.TemporaryDirectory() as root:
@@ -76,6 +78,20 @@ def write_grades(folder: Path, roster: str = "student_id,name\nada,Ada Example\n
 def write_gradebook(folder: Path) -> None:
     """Grades for a platform, in a column that only the folder's record of the first run names."""
     write_grades(folder, CANVAS, column="Week 3")
+
+
+def write_second_tries(folder: Path) -> None:
+    """Grades of a student whose last answer is right, but calls a wrong one."""
+    (folder / "submissions").mkdir()
+    (folder / "roster.csv").write_text(ROSTER, encoding="utf8")
+    with tempfile.TemporaryDirectory() as root:
+        notebook = answer_notebook(stand_ins.write_assignment(Path(root)).path)
+        cells = {cell.id: cell for cell in notebook.cells}
+        cells["q1-answer"].source = stand_ins.DOUBLES
+        cells["q3-answer"].source = "def cube(x):\n    return square(x) * x"
+        nbformat.write(notebook, folder / "submissions" / "ada.ipynb")
+        grade_folder(folder, Path(root))
+    shutil.rmtree(folder / "out" / "marking")  # megabytes of MathJax, and never read back
 
 
 @contextlib.contextmanager

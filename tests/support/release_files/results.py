@@ -173,6 +173,26 @@ def write_variables(folder: Path) -> None:
     sweep_script(folder / "trials", scale=2.0)
 
 
+def clip_trial(stream: dq.lab.TrialStream, D: float) -> dict[str, float]:
+    problem = dq.problems.random_spectrum(5.0, stream("problem"), n=4)
+    run = dq.run("dq_gd", problem, dq.quantizers.UniformScalar(16, dim=4), D=D, steps=40)
+    return {"distance": run.distance[-1]}
+
+
+def sweep_bounds(store: Path, **options: str) -> dq.lab.Sweep:
+    """Sweep two bounds on the initial distance, of which the first is too small."""
+    with pytest.warns(UserWarning, match="(?s)clipped.*1 of 2 cells"):
+        return dq.lab.sweep(clip_trial, {"D": [0.05, 10.0]}, trials=1, seed=0, store=store, progress=False, **options)
+
+
+def write_findings(folder: Path) -> None:
+    """A store and saved sweeps, with the warning of one cell."""
+    swept = sweep_bounds(folder / "trials")
+    for suffix in ("csv", "npz", "json"):
+        swept.save(folder / f"results.{suffix}")
+    write_expected(folder, swept.meta["findings"])
+
+
 def save_comparison(compared: dq.comparison.Comparison, folder: Path) -> None:
     compared.table().to_csv(folder / "table.csv")
     for suffix in ("csv", "npz", "json"):

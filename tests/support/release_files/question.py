@@ -1,0 +1,44 @@
+"""A question of the workbench on a user's table: the file of `dqlab example`, and the folder of the page's Export."""
+
+import contextlib
+import shutil
+import tempfile
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+
+import dqlab as dq
+
+from ..widgets import RESULTS, Driver
+from .results import run_command
+
+DATA = "clinic.csv"
+ROWS = 124
+
+
+def write_table(path: Path) -> None:
+    """A table with names, a category, a missing value, and a word among numbers."""
+    rng = dq.stream(0, "clinic")
+    age = rng.integers(20, 90, ROWS)
+    frame = pd.DataFrame({"name": [f"patient {k}" for k in range(ROWS)], "age": age.astype(object)})
+    frame["income"] = rng.normal(4e4, 1e4, ROWS).round(2)
+    frame["ward"] = rng.choice(["north", "south", "süd"], ROWS)
+    frame["state"] = np.where(age + rng.normal(0, 12, ROWS) > 55, "sick", "fit")
+    frame.loc[5, "income"] = np.nan
+    frame.loc[7, "age"] = "elderly"
+    frame.to_csv(path, index=False, sep=";", decimal=",")
+
+
+def write_question(folder: Path) -> None:
+    with tempfile.TemporaryDirectory() as scratch, contextlib.chdir(scratch):
+        write_table(Path(DATA))
+        run_command("example", "own.toml", "--question=sparsity", f"--data={DATA}", "--target=state")
+        run_command("run", "own.toml", "--jobs", 1)
+        for name in (DATA, "own.toml", "own-results/table.csv"):
+            shutil.copy(name, folder)
+        page = Driver(dq.workbench.ask(DATA, "state", question="sparsity"))
+        page.enter("Row limit", 100)
+        page.run().click("Export")
+        never_read = shutil.ignore_patterns("figure.*", "curves*", "result.html")
+        shutil.copytree(RESULTS, folder / "export", ignore=never_read)
