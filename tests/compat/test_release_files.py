@@ -181,14 +181,15 @@ def test_a_question_gives_the_same_table_and_an_answer(folder, name, tmp_path):
     file = folder / name
     printed = run_command("run", file, "--out", tmp_path, "--jobs", 1)
     assert QUESTIONS["sparsity"].title in printed
-    assert_table(pd.read_csv(tmp_path / "table.csv", index_col=0), file.with_name("table.csv"))
+    untuned = ("stepsize",) if file.parent.name == "export" else ()  # an export fixes the tuned step sizes
+    assert_table(pd.read_csv(tmp_path / "table.csv", index_col=0), file.with_name("table.csv"), without=untuned)
 
 
 @for_every("question", slow=True)
 def test_an_export_of_the_workbench_opens_and_its_script_repeats_it(folder, monkeypatch):
     monkeypatch.chdir(folder / "export")
     assert_table(Comparison.read("results.csv").table(), "table.csv")
-    assert_table(run_script("compare.py"), "table.csv")
+    assert_table(run_script("compare.py"), "table.csv", without=("stepsize",))
 
 
 @for_every("comparison")
