@@ -161,6 +161,7 @@
   window.addEventListener("resize", fitSoon);
   document.addEventListener("toggle", event => event.target.open && fitSoon(), true); // what was folded has a width only now
   document.addEventListener("change", event => event.target.closest(".dq-predict") && fitSoon()); // and so has a veiled result
+  document.addEventListener("input", event => event.target.closest(".dq-explore")?.querySelector("table") && fitSoon()); // each choice brings a new table
 })();
 
 // The addresses of what has moved to another chapter keep working.

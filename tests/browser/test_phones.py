@@ -87,3 +87,22 @@ def test_a_page_opened_on_a_telephone_is_as_one_made_narrow(visitor):
 def test_no_button_floats_over_the_text(visitor):
     page = visitor.view("book/appendix/notation.html", 360, "light")
     assert page.locator("#pst-back-to-top").count() == 0
+
+
+def test_the_answers_of_the_workbench_fit_after_another_choice(visitor):
+    """A choice replaces the text and the table. A browser would break 4.3e-04 at its hyphen."""
+    broken_numbers = """cells => cells.filter(cell => {
+      const range = document.createRange();
+      range.selectNodeContents(cell);
+      return range.getClientRects().length > 1;
+    }).map(cell => cell.textContent)"""
+    with visitor.page("book/workbench/workbench.html", 360) as page:
+        questions = page.locator(".dq-explore:has(.dq-stage table)").all()
+        assert questions
+        for question in questions:
+            question.locator("input").last.check()
+            page.evaluate("async () => { for (const _ of [1, 2]) await new Promise(requestAnimationFrame); }")
+            assert question.locator(".dq-table").evaluate("box => box.scrollWidth - box.clientWidth") <= 1
+            assert question.locator("table:not(.dq-stacked) td").evaluate_all(broken_numbers) == []
+            margin = question.locator("figcaption").last.bounding_box()["x"]
+            assert question.locator(".dq-stage p").first.bounding_box()["x"] == margin
