@@ -18,7 +18,7 @@ import click
 
 EXAMPLES = "\b\nExamples:\n  dqlab install-kernels https://github.com/YOU/COURSE\n  dqlab install-kernels dist"
 TIMEOUT = 5  # seconds without an answer: students wait for this command, and can do without the wheel
-DEADLINE = 60  # seconds for the whole download: the wheel's 23 MB then need about 3 Mbit/s
+DEADLINE = 60  # seconds for the whole download: the wheel's 26 MB then need about 3.5 Mbit/s
 CHUNK_BYTES = 2**16
 
 
