@@ -9,6 +9,7 @@ from .._support import _checks
 from ..tables import frames
 
 FILLED = 0.25  # the fraction of nonzero entries from which dense products are faster than sparse ones
+MOST_CLASSES = 20  # more values of y are probably measurements
 
 
 class DenseRows(NamedTuple):
@@ -104,14 +105,26 @@ def checked_labels(y, size):
     try:
         y = frames.vector(y, size)
     except TypeError as error:
-        raise TypeError(f"{error}; where +1 is the label 'yes', write numpy.where(y == 'yes', 1, -1)") from None
+        raise TypeError(f"{error}{suggest_labels(y)}") from None
     if np.isin(y, (0.0, 1.0)).all():
         return 2 * y - 1
     if not np.isin(y, (-1.0, 1.0)).all():
-        found = np.unique(y)
-        remedy = f"; write numpy.where(y == {found[1]:g}, 1, -1)" if len(found) == 2 else ""
-        raise ValueError(f"y: expected labels -1 and +1, or 0 and 1, got {found[:5].tolist()}{remedy}")
+        raise ValueError(
+            f"y: expected labels -1 and +1, or 0 and 1, got {np.unique(y)[:5].tolist()}{suggest_labels(y)}"
+        )
     return y
+
+
+def suggest_labels(y: object) -> str:
+    """The end of an error about labels. It names one that occurs, since any other would put all rows in one class."""
+    try:
+        classes = np.unique(np.asarray(y)).tolist()
+    except TypeError:  # texts among numbers or missing values, which the remedy would turn into -1
+        return ""
+    if not 2 <= len(classes) <= MOST_CLASSES:
+        return ""
+    remedy = f"; to make {classes[-1]!r} the class +1, write y = numpy.isin(y, {classes[-1]!r})"
+    return remedy if len(classes) == 2 else f"{remedy}; dq.problems.softmax_regression fits all {len(classes)} classes"
 
 
 @generic

@@ -58,13 +58,24 @@ def changed(**columns):
         (lambda: LeastSquares.from_data(FRAME, FRAME), r"y: expected shape \(9,\), got \(9, 3\)"),
         (lambda: LeastSquares.from_data(FRAME, Y, ridge=-1), "ridge: expected"),
         (lambda: Logistic.from_data(sp.csr_array(np.diag([1.0, np.inf])), [1, -1], 0.1), "NaN or infinity in column 1"),
-        (lambda: Logistic.from_data(FRAME, [1, 2, 2] * 3, 0.1), r"got \[1.0, 2.0\]; write numpy.where\(y == 2, 1, -1\)"),
-        (lambda: Logistic.from_data(FRAME, ["no", "yes", "no"] * 3, 0.1), "write numpy.where"),
+        (lambda: Logistic.from_data(FRAME, [1, 2, 2] * 3, 0.1), r"got \[1.0, 2.0\]; to make 2.0 the class"),
+        (lambda: Logistic(FRAME, [0, 1, 2] * 3, 0.1), "softmax_regression fits all 3 classes"),
+        (lambda: Logistic(FRAME, pd.Series(["no", "yes", None] * 3), 0.1), "^y: [^;]*$"),
     ],
 )  # fmt: skip
 def test_what_is_wrong_is_said_in_terms_of_the_columns(make, words):
     with pytest.raises((TypeError, ValueError), match=words):
         make()
+
+
+@pytest.mark.parametrize("hold", [list, np.array, pd.Series, pd.Categorical, pd.DataFrame])
+@pytest.mark.parametrize("classes", [("barolo", "d'Alba", "barolo"), (1, 2, 1), (0.25, 1 / 3, 0.25), ("a", "c", "b")])
+def test_the_remedy_for_other_labels_works_as_written(hold, classes):
+    names = {"numpy": np, "y": hold(list(classes) * 3)}
+    with pytest.raises((TypeError, ValueError)) as raised:
+        Logistic(FRAME, names["y"], 0.1)
+    exec(str(raised.value).partition("write ")[2].partition(";")[0], names)
+    assert Logistic(FRAME, names["y"], 0.1).y.tolist() == [-1, 1, -1] * 3
 
 
 def test_a_file_of_ones_own_becomes_a_problem(tmp_path):
