@@ -41,7 +41,7 @@ METHODS = ChainMap[str, Any](
     | {"FedAvg": LocalSGD, "Scaffnew": ProxSkip, "BEER": GradientTracking},
     ALGORITHMS,
 )
-# The papers' names that are not just another spelling of a key of `METHODS`.
+# The papers' and the book's names that are not just another spelling of a key of `METHODS`.
 _PAPER_NAMES = {
     "QCMD adagrad": "qcmd",
     "QRDA adagrad": "qrda",
@@ -51,6 +51,8 @@ _PAPER_NAMES = {
     "asynchronous DSGD": "async_dsgd",
     "K-worker NQ-GD": "nq_gd_workers",
     "DQ-GD with varying stepsize": "dq_gd_varying",
+    "one-bit ADMM": "admm_adaptive",
+    "1-bit ADMM": "admm_adaptive",
 }
 
 

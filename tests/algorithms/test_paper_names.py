@@ -33,6 +33,7 @@ NAMES = {
     "RDA": "rda_adagrad",
     "CMD adagrad": "cmd_adagrad",
     "Prox-gd": "prox_gd",
+    "one-bit ADMM": "admm_adaptive",
 }
 
 

@@ -39,6 +39,7 @@ def test_every_name_is_found_in_another_case_and_with_a_typo(package):
         (quantizers, "Sign", "ScaledSign"),
         (quantizers, "EF21", "dq.algorithms.EF21"),
         (algorithms, "GradientDescent", "dq.algorithms.gd"),
+        (problems, "Lasso", "LeastSquares(X, y, l1="),
         (problems, "LogisticRegression", "dq.problems.Logistic"),
     ],
 )

@@ -26,9 +26,10 @@ _LOADING = (
     "dq.algorithms.Run.open(path) for a saved run, dq.comparison.Comparison.read(path) for a comparison, "
     "dq.data.load(name) for a data set, or dq.data.read(path) for a table"
 )
-# Tasks that belong to a result. A function of the same name in a subpackage does something else.
+# Tasks that belong to a result or to an option. A function of the same name in a subpackage does something else.
 _TASKS = {
     **dict.fromkeys(["load", "open", "read", "loadrun"], _LOADING),
+    "lasso": "dq.problems.LeastSquares(X, y, l1=0.1), or Logistic(X, y, l1=0.1)",
     "plot": "run.plot() or comparison.plot() on a result; dq.plots draws several runs, and dq.lessons.plot a lab's curves",
     "save": "run.save(path) or comparison.save(path) on a result",
 }
