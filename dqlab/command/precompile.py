@@ -27,9 +27,9 @@ RUN_NOTEBOOK = ["-P", "-c", "from nbclient.cli import main; main()", "--kernel_n
 def precompile(files: tuple[Path, ...], jobs: int) -> None:
     """Compile kernels ahead, so that a container image starts warm.
 
-    Runs FILES, which are notebooks or scripts, or else dqlab's own chapters and the workbench's five questions.
-    The kernels of dqlab that they use are compiled for a baseline processor and stored in the Python environment, where
-    every user finds them.
+    Runs FILES, which are notebooks or scripts, or else dqlab's own chapters, the README's calls and the workbench's five
+    questions. The kernels of dqlab that they use are compiled for a baseline processor and stored in the Python
+    environment, where every user finds them.
     """
     paths = list(files) or list_defaults()
     check_files(paths)

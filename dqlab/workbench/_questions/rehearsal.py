@@ -1,11 +1,14 @@
-"""Run every variant of the five questions that has its own kernels. `dqlab precompile` runs this file as a script."""
+"""Run what users try on a table: every variant of the five questions that has its own kernels, and the README's calls.
+
+`dqlab precompile` runs this file as a script.
+"""
 
 from __future__ import annotations
 
 import tempfile
 from pathlib import Path
 
-from dqlab import problems
+from dqlab import compare, problems, run
 from dqlab._support._console import as_command
 from dqlab.comparison import experiment_files
 from dqlab.workbench._questions.answers import compute_answer
@@ -44,6 +47,13 @@ def run_as_file(name: str, table: Table, values: dict[str, Value]) -> None:
         experiment_files.read(file).run(progress=False)
 
 
+def run_short_calls(table: Table, workers: int) -> None:
+    problem = problems.Logistic(table.X.toarray(), table.y, ridge=RIDGE, workers=workers)
+    run("GD", problem)
+    run("WorkerDQGD", problem, bits=2)
+    compare(["EF21", "QCMD"], problem, steps=20, bits=4, progress=False)
+
+
 def rehearse() -> None:
     table = prepare_table(TableChoice(SHIPPED[0], rows=ROWS))
     # Only some runs of `bits` evaluate the loss: those whose result prompts a check of smoothness.
@@ -59,6 +69,7 @@ def rehearse() -> None:
     curve = QUESTIONS["bits"].free(QUESTIONS["bits"].defaults)
     for workers in (2, 4):
         compute_answer("bits", table, curve | {"workers": workers})
+        run_short_calls(table, workers)
     run_as_file("bits", table, curve | {"workers": 4})
 
 
