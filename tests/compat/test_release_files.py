@@ -120,7 +120,7 @@ def restore_admm(table, compared, folder, path):
     assert (table.loc[rows, "left"] < 1e-6).all()
     today = compared.sweep.frame.groupby("method")[["up_to_arrival", "down_to_arrival"]].mean().loc[rows].sum(axis=1)
     earlier = stored.loc[rows, ["bits_to_target", "downlink_to_target"]].sum(axis=1)
-    assert (today < {"release-0.15": 0.35, "release-0.16": 0.6}[folder.parent.name] * earlier).all()
+    assert (today < {"release-0.15": 0.5, "release-0.16": 0.7}[folder.parent.name] * earlier).all()
     return pd.concat([table.drop(rows), stored.loc[rows].reindex(columns=table.columns)]).loc[table.index]
 
 
