@@ -10,6 +10,7 @@ from playwright.sync_api import expect, sync_playwright
 from dqlab._book.anchors import ANCHOR
 from dqlab._book.contents import KERNEL
 from dqlab._book.still import FOR_CONTROLS
+from dqlab._jit.notice import COMPILING
 
 from .book import ARGUMENTS, CHROMIUM
 from .jupyter import RUN_ALL, Lab, jupyterlab
@@ -50,6 +51,12 @@ def test_a_chapter_reads_like_the_page_before_anything_is_run(lab):
     page.context.close()  # or its autosave puts a "File Changed" dialog over the next page with this notebook
 
 
+def is_notice(output):
+    """The line about compiling appears if the kernel cache is still cold."""
+    lines = "".join(output.get("text", "")).splitlines()
+    return len(lines) == 1 and lines[0].startswith(COMPILING)
+
+
 @pytest.mark.parametrize(
     "chapter",
     [
@@ -64,7 +71,8 @@ def test_all_cells_run_without_a_warning(lab, chapter):
     code = [cell for cell in cells if cell["cell_type"] == "code" and "".join(cell["source"]).strip()]
     assert len(code) > 10 and all(cell["execution_count"] for cell in code)
     outputs = [output for cell in code for output in cell["outputs"]]
-    assert [o for o in outputs if o["output_type"] == "error" or o.get("name") == "stderr"] == []
+    problems = [o for o in outputs if o["output_type"] == "error" or o.get("name") == "stderr"]
+    assert [o for o in problems if not is_notice(o)] == []
     texts = "\n".join("".join(cell["source"]) for cell in cells if cell["cell_type"] == "markdown")
     assert re.findall(r"\{(?:glue|prf|cite|ref|numref|eq)[^}]*\}`", texts) == []
     assert page.problems == []
