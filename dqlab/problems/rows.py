@@ -118,12 +118,13 @@ def checked_labels(y, size):
 def suggest_labels(y: object) -> str:
     """The end of an error about labels. It names one that occurs, since any other would put all rows in one class."""
     try:
-        classes = np.unique(np.asarray(y)).tolist()
+        classes = np.unique(np.asarray(y, object)).tolist()
     except TypeError:  # texts among numbers or missing values, which the remedy would turn into -1
         return ""
     if not 2 <= len(classes) <= MOST_CLASSES:
         return ""
-    remedy = f"; to make {classes[-1]!r} the class +1, write y = numpy.isin(y, {classes[-1]!r})"
+    label = np.asarray(classes[-1]).item()  # a NumPy scalar would print with its type
+    remedy = f"; to make {label!r} the class +1, write y = numpy.isin(y, {label!r})"
     return remedy if len(classes) == 2 else f"{remedy}; dq.problems.softmax_regression fits all {len(classes)} classes"
 
 

@@ -61,6 +61,7 @@ def changed(**columns):
         (lambda: Logistic.from_data(FRAME, [1, 2, 2] * 3, 0.1), r"got \[1.0, 2.0\]; to make 2.0 the class"),
         (lambda: Logistic(FRAME, [0, 1, 2] * 3, 0.1), "softmax_regression fits all 3 classes"),
         (lambda: Logistic(FRAME, pd.Series(["no", "yes", None] * 3), 0.1), "^y: [^;]*$"),
+        (lambda: Logistic(FRAME, ["no", "yes", np.nan] * 3, 0.1), "^y: [^;]*$"),
     ],
 )  # fmt: skip
 def test_what_is_wrong_is_said_in_terms_of_the_columns(make, words):
@@ -68,7 +69,7 @@ def test_what_is_wrong_is_said_in_terms_of_the_columns(make, words):
         make()
 
 
-@pytest.mark.parametrize("hold", [list, np.array, pd.Series, pd.Categorical, pd.DataFrame])
+@pytest.mark.parametrize("hold", [list, np.array, lambda y: list(np.array(y)), pd.Series, pd.Categorical, pd.DataFrame])
 @pytest.mark.parametrize("classes", [("barolo", "d'Alba", "barolo"), (1, 2, 1), (0.25, 1 / 3, 0.25), ("a", "c", "b")])
 def test_the_remedy_for_other_labels_works_as_written(hold, classes):
     names = {"numpy": np, "y": hold(list(classes) * 3)}
