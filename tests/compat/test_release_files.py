@@ -120,7 +120,8 @@ def restore_admm(table, compared, folder, path):
     assert (table.loc[rows, "left"] < 1e-6).all()
     today = compared.sweep.frame.groupby("method")[["up_to_arrival", "down_to_arrival"]].mean().loc[rows].sum(axis=1)
     earlier = stored.loc[rows, ["bits_to_target", "downlink_to_target"]].sum(axis=1)
-    assert (today < {"release-0.15": 0.5, "release-0.16": 0.7}[folder.parent.name] * earlier).all()
+    at_one_bit, at_two_bits = {"release-0.15": (0.5, 0.35), "release-0.16": (0.7, 0.6)}[folder.parent.name]
+    assert (today < np.where(rows.str.endswith("@ 1"), at_one_bit, at_two_bits) * earlier).all()
     return pd.concat([table.drop(rows), stored.loc[rows].reindex(columns=table.columns)]).loc[table.index]
 
 
