@@ -6,8 +6,10 @@ import shutil
 import sys
 from collections import Counter
 from pathlib import Path
+from typing import Any
 
 import pytest
+import yaml
 
 from .support.deadline import LEFT
 from .support.durations import sort_by_duration, store_durations
@@ -34,13 +36,17 @@ def find_chromium():
     return next((path for path in (shutil.which(name) for name in names if name) if path), None)
 
 
+def read_ledger(name: str) -> list[dict[str, Any]]:
+    """The claims or the errata. The book's own reader imports Sphinx, which most tests do without."""
+    entries: list[dict[str, Any]] = yaml.safe_load((ROOT / "book" / f"{name}.yml").read_text(encoding="utf8"))
+    return entries
+
+
 @functools.cache
 def find_claims_outside_core() -> dict[Path, set[str]]:
     """Return the names of the claims' tests in each file of another suite. The core suite runs these, too."""
-    import ledger
-
     names: dict[Path, set[str]] = {}
-    for claim in ledger.load("claims"):
+    for claim in read_ledger("claims"):
         if not claim.get("test"):
             continue
         file, name = claim["test"].split("[")[0].split("::")
@@ -136,10 +142,8 @@ def pytest_sessionfinish(session):
     """A claim stands only if its test ran and passed: a skipped one fails the session, too."""
     if hasattr(session.config, "workerinput") or not passed:
         return
-    import ledger
-
     unproven = []
-    for entry in [*ledger.load("claims"), *ledger.load("errata")]:
+    for entry in [*read_ledger("claims"), *read_ledger("errata")]:
         test = (entry.get("test") or "").split("[")[0]
         if test in not_passed:
             unproven.append(f"{entry['id']}: {test} {not_passed[test]}")
