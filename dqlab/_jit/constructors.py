@@ -31,7 +31,7 @@ def enforce_constructor(cls: type) -> None:
 
 def prefer_constructor(cls: type) -> None:
     """Make `_replace` call the constructor, unless a computed field is set on purpose, such as a problem's `mu`."""
-    override(cls, {"_replace": _replace_or_override, "__replace__": _replace_or_override})
+    override(cls, {"_replace": replace_or_override, "__replace__": replace_or_override})
 
 
 def override(cls: type, methods: dict[str, object]) -> None:
@@ -64,7 +64,7 @@ def _replace(self: Any, /, **changes: object) -> Any:
     return rebuild(self, changes)
 
 
-def _replace_or_override(self: Any, /, **changes: object) -> Any:
+def replace_or_override(self: Any, /, **changes: object) -> Any:
     """Return a copy with some fields changed. The constructor takes its parameters, and other fields stay as they are set."""
     cls = type(self)
     names = {parameter.name for parameter in list_parameters(cls)}

@@ -16,7 +16,7 @@ from .decentralised_logistic import DecentralisedLogistic, bound_samples
 from .decentralised_quadratics import DecentralisedQuadratics
 from .decentralised_robust import DecentralisedRobust
 from .intercept_logistic import InterceptLogistic
-from .least_squares import LeastSquares, SparseLeastSquares
+from .least_squares import LeastSquares, SparseLeastSquares, stack_rows
 from .logistic import Logistic, read_rows
 from .mean import MeanOfProblems
 from .nonconvex_logistic import PENALTY_CURVATURE, NonconvexLogistic
@@ -71,6 +71,8 @@ def smoothness(problem: Any) -> float:
     if isinstance(problem, DecentralisedQuadratics):
         return float(problem.mean_curvatures.max())
     if isinstance(problem, MeanOfProblems):
+        if type(problem.problems[0]) is SparseLeastSquares:
+            return compute_squared_norm(stack_rows(problem.problems)[0]) / problem.workers
         exact = type(problem.problems[0]) is LeastSquares
         return float(problem.tightened().L if exact else worker_smoothness(problem).mean())
     for name in ("L", "worker_L"):

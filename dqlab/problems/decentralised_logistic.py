@@ -6,11 +6,11 @@ import numpy as np
 
 from .._support import _checks
 from ._parts.dealt_rows import DealtRows
-from ._parts.newton import certified
 from ._parts.row_averages import add_average_gradient, average_loss, register_row_by_row
 from ._parts.uneven_rows import UnevenRows, bound_rows, is_even, refuse_subclass
+from ._solver import solve_regression
 from .builders import builder
-from .logistic import LogisticLoss, add_in_blocks, average_in_blocks, logistic_minimiser
+from .logistic import LogisticLoss, add_in_blocks, average_in_blocks, average_logistic
 from .own import problem
 from .rows import DenseRows, checked_labels, rows_of
 from .splits import order_rows
@@ -41,7 +41,7 @@ class DecentralisedLogistic(LogisticLoss, DealtRows, _Fields):
     nodes, samples : int
         n, and m rows per node.
     minimiser : array
-        x*, by Newton's method and certified: |gradient| / mu is at most 1e-8 (1 + |x|). Empty if strength = 0.
+        x*, as for `Logistic`. ``from_data`` leaves it empty if strength = 0.
     L : float
         The largest smoothness constant of one sample's loss: max |a|**2 / 4 + strength over the rows a (K in
         Assumption 3 of Reisizadeh et al.). That of f itself can be much smaller; see `dqlab.problems.smoothness`.
@@ -116,9 +116,7 @@ class DecentralisedLogistic(LogisticLoss, DealtRows, _Fields):
         order, starts = order_rows(y, nodes, rng, deal, sizes, concentration)
         samples = int(np.diff(starts).min())
         rows, y = rows_of(X, order), y[order]
-        A, minimiser = rows.matrix(), np.empty(0)
-        if strength:
-            minimiser = certified(*logistic_minimiser(A, y, strength), strength, "a larger strength")
+        minimiser = solve_regression(average_logistic(rows.matrix(), y, strength)) if strength else np.empty(0)
         squares = square_rows(rows)
         if not is_even(starts):
             refuse_subclass(cls, DecentralisedLogistic)

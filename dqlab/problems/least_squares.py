@@ -1,6 +1,6 @@
 """Least squares, equation (29) of Lin et al.: f(x) = |y - A x|^2 / 2, dense or sparse."""
 
-import math
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 
 import numpy as np
@@ -9,19 +9,20 @@ from .._jit._arrays import aligned
 from .._jit._generic import jit
 from .._jit.simd import COMPILED
 from .._support import _checks
-from ..streams.arpack import find_eigenvalues
 from ..tables import frames
 from ._parts.gram_vectors import add_product
-from ._parts.spectral import DENSE
+from ._parts.spectral import DENSE, compute_squared_norm
+from ._solver import solve_regression
+from ._solver.losses import SQUARES, Matrix, Regression
+from ._solver.systems import find_least_eigenvalue, is_factored
 from .builders import builder
 from .own import problem
-from .rows import add_row, choose_format, csr, sparse_rows
+from .rows import SparseRows, add_row, choose_format, csr, sparse_rows, store_corner
 from .verbs import Smooth
 
-if TYPE_CHECKING:
-    from scipy.sparse import csc_array, csr_array
-
 MOST_DENSE = 2000  # columns of a sparse matrix up to which its Gram matrix pays
+MOST_KAPPA = 1e8  # of a Gram matrix, which then keeps eight digits along its flattest direction
+SMALL = 2**21  # entries of a sparse matrix that may be made dense
 
 
 class _Fields(NamedTuple):
@@ -44,26 +45,33 @@ class LeastSquares(Smooth, _Fields):
     ----------
     X : array, pandas.DataFrame or scipy.sparse matrix, shape (rows, columns)
     y : array or pandas.Series, shape (rows,)
+        Rows go by position, as in scikit-learn; the index of pandas is not read.
     ridge : float
         The weight of the l2 penalty; also written ``l2``.
     l1 : float, or array of shape (columns,)
         The weight of the l1 penalty. With one, the problem is as `regularise` describes.
     intercept : bool
         Whether to add a last weight that is not penalised, for a column of ones.
-    workers : int, optional
-        How many workers hold consecutive rows. It does not change the objective. The result is a `MeanOfProblems`.
+    workers : int, or array of shape (rows,), optional
+        How many workers hold the rows; or a label for every row, such as its hospital, with the workers in the labels'
+        sorted order. It does not change the objective. The result is a `MeanOfProblems`.
+    deal, sizes, concentration, rng : optional
+        How a number of workers split the rows, as in `split_rows`; by default each holds consecutive rows.
 
     Attributes
     ----------
     minimiser : array
-        Empty if dependent columns leave it open; then mu = 0.
+        It does not depend on the columns' units, nor beside an intercept on their means. It is empty if unpenalised
+        columns are dependent up to rounding; then mu = 0. Beyond 2,000 nonzero weights (500 if there are fewer rows),
+        it is also empty if conjugate gradients do not converge.
     L, mu : float
-        The largest and the smallest eigenvalue of the Hessian.
+        The largest and the smallest eigenvalue of the Hessian. Beyond that size, mu is the bound that the ridge gives.
     columns : tuple of str
         The names of the weights, if X is a DataFrame.
     gram, moment, offset : arrays and float
         The Hessian, X^T y and |y|^2 / 2, so that the cost of a gradient does not grow with the rows. The constructor also
-        takes these fields, followed by minimiser, L and mu.
+        takes these fields, followed by minimiser, L and mu. If they would lose digits or outgrow the data, the result is
+        a `SparseLeastSquares`, which keeps the rows.
 
     Examples
     --------
@@ -114,15 +122,11 @@ class LeastSquares(Smooth, _Fields):
         A = frames.matrix(A)
         y = frames.vector(y, A.shape[0])
         ridge = _checks.positive(ridge, "ridge", zero=True)
-        left, singular, right = np.linalg.svd(A, full_matrices=False)
-        if ridge:
-            minimiser = right.T @ ((left.T @ y) * (singular / (singular**2 + ridge)))
-        else:
-            check_rank(singular, A.shape, A, names)
-            minimiser = right.T @ ((left.T @ y) / singular)
-        greatest, least = singular[0] ** 2, singular[-1] ** 2 if A.shape[0] >= A.shape[1] else 0.0
-        gram = aligned(A.T @ A + ridge * np.eye(A.shape[1]))
-        return cls(gram, A.T @ y, 0.5 * float(y @ y), minimiser, float(greatest) + ridge, float(least) + ridge)
+        ridges = np.full(A.shape[1], ridge)
+        minimiser, L, mu = analyse_squares(A, y, ridges)
+        if not minimiser.size:
+            refuse_singular(A, names, ridge)
+        return cls(*form_normal_equations(A, y, ridges), minimiser, L, mu)
 
     def gradient(self, x):
         return gram_times_minus(self.gram, x, self.moment)
@@ -193,9 +197,10 @@ class _SparseFields(NamedTuple):
 
 @problem
 class SparseLeastSquares(Smooth, _SparseFields):
-    """Least squares for a large sparse matrix: f(x) = |y - A x|^2 / 2. A gradient costs two passes over the nonzeros of A.
+    """Least squares that keeps its rows: f(x) = |y - A x|^2 / 2. A gradient costs two passes over the nonzeros of A.
 
-    Made by ``from_data(A, y)``, and by `LeastSquares` from more than 2,000 sparse columns.
+    Made by ``from_data(A, y)``, and by `LeastSquares` where a Gram matrix would be large or lose digits. Its `gram`,
+    `moment` and `offset` are computed when they are read.
 
     Examples
     --------
@@ -209,31 +214,27 @@ class SparseLeastSquares(Smooth, _SparseFields):
     __slots__ = ()
     quadratic = True
     dim = property(lambda self: self.minimiser.size or int(self.indices[-1]) + 1, doc="Dimension n.")
+    matrix = property(lambda self: SparseRows(self.data, self.indices, self.indptr, self.dim).matrix())
+    gram = property(lambda self: form_normal_equations(self.matrix, self.y, np.zeros(self.dim))[0])
+    moment = property(lambda self: self.matrix.T @ self.y)
+    offset = property(lambda self: 0.5 * float(self.y @ self.y))
 
     @classmethod
     @builder()
     def from_data(cls, A, y, ridge=0.0):
         """The problem of a matrix A, shape (m, n), sparse or dense, and a vector y; see ``LeastSquares.from_data``.
 
-        A ridge becomes n more rows: sqrt(ridge) times the identity, with y = 0. The minimiser solves the normal equations,
-        so columns are also refused if they are so nearly dependent that A^T A is singular up to rounding.
+        A ridge becomes n more rows: sqrt(ridge) times the identity, with y = 0.
         """
-        import scipy.sparse as sp
-        from scipy.sparse.linalg import splu
-
         names = A
         A = csr(A)
         y = frames.vector(y, A.shape[0])
-        if ridge := _checks.positive(ridge, "ridge", zero=True):
-            A = sp.vstack([A, math.sqrt(ridge) * sp.eye_array(A.shape[1])], format="csr")
-            y = np.concatenate([y, np.zeros(A.shape[1])])
-        greatest, least = extreme_singular_values(A)
-        if not is_solvable(A, greatest, least, ridge):
+        ridge = _checks.positive(ridge, "ridge", zero=True)
+        ridges = np.full(A.shape[1], ridge)
+        minimiser, L, mu = analyse_squares(A, y, ridges)
+        if not minimiser.size:
             refuse_singular(A, names, ridge)
-        factors = splu(form_gram(A))
-        minimiser = factors.solve(A.T @ y)
-        minimiser += factors.solve(A.T @ (y - A @ minimiser))  # refinement: what the first solution left over
-        return cls(A.data, A.indices, A.indptr, y, minimiser, greatest**2, least**2)
+        return cls(*keep_rows(*append_ridge(A, y, ridges), minimiser, L, mu))
 
     def gradient(self, x):
         g = np.zeros(x.size)
@@ -257,37 +258,98 @@ def residual(problem, x, i):
     return total
 
 
-def form_gram(A: "csr_array") -> "csc_array":
-    """A^T A, by a dense product if A has few zeros."""
-    from scipy.sparse import csc_array
-
-    rows = choose_format(A)
-    return csc_array(rows.T @ rows)
-
-
-def is_solvable(A: "csr_array", greatest: float, least: float, ridge: float) -> bool:
-    """Whether A^T A differs from a singular matrix by more than rounding, given the extreme singular values of A."""
-    from scipy.sparse import diags_array
-    from scipy.sparse.linalg import norm
-
-    eps = np.finfo(float).eps
-    if least <= greatest * max(A.shape) * eps:
-        return False
-    # The tolerance of numpy.linalg.matrix_rank for A^T A. A ridge proves full rank, and only has to survive rounding.
-    tolerance = eps if ridge else A.shape[1] * eps
-    if least**2 > tolerance * greatest**2:
-        return True
-    # Columns in very different units do the factorisation no harm.
-    greatest, least = extreme_singular_values(A @ diags_array(1 / norm(A, axis=0)))
-    return least**2 > tolerance * greatest**2
+def form_normal_equations(A: Matrix, y: np.ndarray, ridge: np.ndarray) -> tuple[np.ndarray, np.ndarray, float]:
+    """The fields gram, moment and offset."""
+    A = A if isinstance(A, np.ndarray) else choose_format(A)
+    gram = A.T @ A if isinstance(A, np.ndarray) else (A.T @ A).toarray()
+    gram[np.diag_indices_from(gram)] += ridge
+    return aligned(gram), A.T @ y, 0.5 * float(y @ y)
 
 
-def refuse_singular(A: "csr_array", names: object, ridge: float) -> NoReturn:
+def factor_gram(gram: np.ndarray, moment: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """As many rows and targets as the Gram matrix has rank, with the same gradient."""
+    from scipy.linalg import lapack, solve_triangular
+
+    lengths = np.sqrt(np.where(gram.diagonal() > 0, gram.diagonal(), 1.0))
+    factor, pivots, rank, _ = lapack.dpstrf(gram / lengths / lengths[:, None])
+    order = pivots - 1
+    rows = np.triu(factor)[:rank]
+    targets = solve_triangular(rows[:, :rank], (moment / lengths)[order[:rank]], trans="T")
+    return rows[:, np.argsort(order)] * lengths, targets
+
+
+def convert_to_rows(problem: "LeastSquares | SparseLeastSquares") -> SparseLeastSquares:
+    if isinstance(problem, SparseLeastSquares):
+        return problem
+    A, y = factor_gram(problem.gram, problem.moment)
+    residual = np.sqrt(max(2 * problem.offset - y @ y, 0.0))  # the target of a row of zeros keeps the least loss
+    A = np.vstack([A, np.zeros(problem.dim)])
+    return keep_rows(A, np.append(y, residual), problem.minimiser, problem.L, problem.mu)
+
+
+def stack_rows(problems: Sequence[SparseLeastSquares]) -> tuple[Matrix, np.ndarray]:
+    """The rows and the targets of the sum of these problems."""
+    import scipy.sparse as sp
+
+    A = sp.vstack([one.matrix for one in problems], format="csr")
+    return choose_format(A), np.concatenate([one.y for one in problems])
+
+
+def append_ridge(A: Matrix, y: np.ndarray, ridge: np.ndarray) -> tuple[Matrix, np.ndarray]:
+    """One more row for every weight with a ridge."""
+    penalised = np.flatnonzero(ridge)
+    if not penalised.size:
+        return A, y
+    import scipy.sparse as sp
+
+    rows = sp.diags_array(np.sqrt(ridge), format="csr")[penalised]
+    y = np.append(y, np.zeros(penalised.size))
+    if isinstance(A, np.ndarray) and A.shape[1] <= max(A.shape[0], DENSE):
+        return np.vstack([A, rows.toarray()]), y
+    return sp.vstack([sp.csr_array(A), rows], format="csr"), y
+
+
+def keep_rows(A: Matrix, y: np.ndarray, minimiser: np.ndarray, L: float, mu: float) -> SparseLeastSquares:
+    A = csr(A) if minimiser.size else store_corner(csr(A))
+    return SparseLeastSquares(A.data, A.indices, A.indptr, y.copy(), minimiser, L, mu)
+
+
+def analyse_squares(A: Matrix, y: np.ndarray, ridge: np.ndarray) -> tuple[np.ndarray, float, float]:
+    """The minimiser, L and mu. `ridge` is one number for all columns, except that it may be 0 for the last."""
+    is_uniform = ridge[0] == ridge[-1]
+    rows, targets = (A, y) if is_uniform else append_ridge(A, y, ridge)
+    shift = float(ridge[0]) if is_uniform else 0.0
+    if isinstance(rows, np.ndarray):
+        # The decomposition gives L and mu, and the minimiser too unless the columns are nearly dependent or very unequal.
+        left, singular, right = np.linalg.svd(rows, full_matrices=False)
+        L = float(singular[0] ** 2) + shift
+        mu = (float(singular[-1] ** 2) if rows.shape[0] >= rows.shape[1] else 0.0) + shift
+        if 0 < L <= MOST_KAPPA * mu:
+            parts = left.T @ targets
+            return right.T @ (parts * (singular / (singular**2 + shift)) if shift else parts / singular), L, mu
+    else:
+        L = compute_squared_norm(rows) + shift
+    minimiser = solve_regression(Regression(SQUARES, choose_format(A), y, np.ones(y.size), ridge))
+    if not minimiser.size or (ridge.any() and not is_factored(A)):
+        return minimiser, L, bound_curvature(A, ridge)
+    return minimiser, L, max(find_least_eigenvalue(A, ridge), bound_curvature(A, ridge))
+
+
+def bound_curvature(A: Matrix, ridge: np.ndarray) -> float:
+    """The strong convexity that the ridge alone proves, also if the last column is an intercept's."""
+    if ridge[0] == ridge[-1]:
+        return float(ridge[0])
+    # The Hessian is at least that of ridge |w|^2 + rows (means @ w + c b)^2: the determinant over the trace bounds it.
+    means = A.mean(axis=0)
+    return float(ridge[0] * A.shape[0] * means[-1] ** 2 / (ridge[0] + A.shape[0] * means @ means))
+
+
+def refuse_singular(A: Matrix, names: object, ridge: float) -> NoReturn:
     """Raise ValueError, with the rank and the dependent columns where they are cheap to compute."""
     if ridge:
         raise ValueError(f"ridge: {ridge:g} is lost in the rounding of A^T A, which is singular without it; raise it")
-    if A.shape[1] <= DENSE:
-        dense = A.toarray()
+    if isinstance(A, np.ndarray) or A.shape[1] <= DENSE:
+        dense = A if isinstance(A, np.ndarray) else A.toarray()
         check_rank(np.linalg.svd(dense, compute_uv=False), A.shape, dense, names)
     fault = "fewer rows than columns" if A.shape[0] < A.shape[1] else "columns that are dependent up to rounding"
     raise ValueError(
@@ -295,27 +357,3 @@ def refuse_singular(A: "csr_array", names: object, ridge: float) -> NoReturn:
         "Drop dependent columns, such as empty ones or one level of each one-hot encoded factor, or add a penalty "
         "with ridge=..."
     )
-
-
-def extreme_singular_values(A):
-    """The largest and the smallest of the min(m, n) singular values of a sparse matrix.
-
-    Above `DENSE` columns they are roots of eigenvalues of A^T A, so rounding can turn a 0 into 1e-8 times the largest.
-    """
-    n = A.shape[1]
-    if A.shape[0] < n:
-        return extreme_singular_values(A.T)[0], 0.0
-    if n <= DENSE:
-        singular = np.linalg.svd(A.toarray(), compute_uv=False)
-        return float(singular[0]), float(singular[-1])
-    if not A.count_nonzero():  # ARPACK fails on a zero matrix
-        return 0.0, 0.0
-    gram = form_gram(A)
-    greatest = float(find_eigenvalues(gram, 1, which="LA")[0])
-    try:
-        least = float(find_eigenvalues(gram, 1, sigma=0.0, which="LM")[0])
-    except RuntimeError as error:
-        if "singular" not in str(error):
-            raise
-        least = 0.0
-    return math.sqrt(greatest), math.sqrt(max(least, 0.0))

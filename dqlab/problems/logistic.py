@@ -1,6 +1,5 @@
 """Logistic regression with an l2 penalty: f(x) = mean_i log(1 + exp(-y_i <a_i, x>)) + ridge |x|^2 / 2."""
 
-import contextlib
 import math
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -9,9 +8,10 @@ import numpy as np
 from .._jit._generic import jit, plain
 from .._support import _checks
 from ._parts.logistic_blocks import add_logistic_gradient, average_logistic_loss
-from ._parts.newton import newton, refine_minimiser
 from ._parts.row_averages import add_average_gradient, average_loss, register_row_by_row
 from ._parts.spectral import compute_squared_norm
+from ._solver import solve_regression
+from ._solver.losses import LOGISTIC, Matrix, Regression
 from .builders import builder
 from .own import problem
 from .rows import DenseRows, checked_labels, choose_format, list_entries, read_matrix, sparse_rows, store_corner
@@ -19,10 +19,6 @@ from .verbs import Smooth
 
 if TYPE_CHECKING:
     from scipy.sparse import csr_array
-    from scipy.sparse.linalg import LinearOperator
-
-MOST_FORMED = 1000  # columns of a Hessian that is formed; with more, Newton's method only multiplies by it
-FLAT = 1e-11  # a smaller curvature along columns of unit size means that the classes separate, or columns are dependent
 
 
 class LogisticLoss:
@@ -53,22 +49,21 @@ class _Fields(NamedTuple):
 class Logistic(LogisticLoss, Smooth, _Fields):
     """Logistic regression for two classes: f(x) = mean_i log(1 + exp(-y_i <X_i, x>)) + ridge |x|^2 / 2 + l1 |x|_1.
 
-    The loss is a mean over the rows, so `ridge` and `l1` are scikit-learn's ``alpha``, or ``1 / C``, divided by
-    their number.
+    The loss is a mean over the rows, so `ridge` or `l1` is ``1 / C`` of scikit-learn's ``LogisticRegression``, divided
+    by their number.
 
     Parameters
     ----------
     X : array, pandas.DataFrame or scipy.sparse matrix, shape (rows, columns)
     y : array or pandas.Series, shape (rows,)
         The labels: -1 and +1, 0 and 1, or False and True.
-    ridge, l1, intercept, workers
+    ridge, l1, intercept, workers, deal, sizes, concentration, rng
         As for `LeastSquares`. With `workers` the result is a `DecentralisedLogistic`, or builds on one, with the same L.
 
     Attributes
     ----------
     minimiser : array
-        By Newton's method. Without a penalty it is empty if the classes can be separated, if columns are dependent, or if
-        there are more than 1,000 of them.
+        As for `LeastSquares`. It is also empty if unpenalised columns separate the classes, since no minimum exists then.
     L, mu : float
         sigma_1(X)^2 / (4 rows) + ridge, and ridge. With an intercept mu = 0, so methods that need strong convexity do not
         apply; for those, add a column of ones to X yourself, which is then penalised.
@@ -100,12 +95,12 @@ class Logistic(LogisticLoss, Smooth, _Fields):
     @classmethod
     @builder()
     def from_data(cls, A, y, ridge):
-        """The problem of data A, labels y and a penalty ridge >= 0; the same as ``Logistic(A, y, ridge)``."""
+        """The problem of data A, labels y and a penalty ridge >= 0; the objective of ``Logistic(A, y, ridge)``."""
         A = read_matrix(A)
         y = checked_labels(y, A.shape[0])
         ridge = _checks.positive(ridge, "ridge", zero=True)
         L = compute_squared_norm(A) / (4 * A.shape[0]) + ridge
-        minimiser = logistic_minimiser(A, y, ridge)[0] if ridge else search_minimiser(A, y, np.zeros(A.shape[1]))
+        minimiser = solve_regression(average_logistic(A, y, ridge))
         is_dense = isinstance(A, np.ndarray)
         entries = list_entries(A if is_dense or minimiser.size else store_corner(A))
         return cls(*entries, y, ridge, minimiser, L, ridge, is_dense)
@@ -158,68 +153,9 @@ def add_in_blocks(problem, rows, first, last, x, out):
 
 def slope_of_all(A, y, x):
     """The gradient of the mean loss of all rows of A, dense or sparse."""
-    return -(A.T @ (y / (1 + np.exp(np.clip(y * (A @ x), -700, 700))))) / A.shape[0]
+    return A.T @ LOGISTIC.slope(A @ x, y) / A.shape[0]
 
 
-def build_hessian(
-    A: "np.ndarray | csr_array", ridge: "float | np.ndarray", x: np.ndarray
-) -> "np.ndarray | LinearOperator":
-    """Return the Hessian of f at x; an operator if there are many columns."""
-    from scipy.sparse.linalg import LinearOperator
-
-    m, n = A.shape
-    p = 1 / (1 + np.exp(np.clip(-(A @ x), -700, 700)))
-    weight = p * (1 - p) / m
-    if n > MOST_FORMED:
-        return LinearOperator((n, n), matvec=lambda v: A.T @ (weight * (A @ v)) + ridge * v)
-    if isinstance(A, np.ndarray):
-        scaled = A * np.sqrt(weight)[:, None]
-        hessian = scaled.T @ scaled  # BLAS computes only half of such a product
-    else:
-        hessian = (A.T @ A.multiply(weight[:, None])).toarray()
-    hessian.flat[:: n + 1] += ridge
-    return hessian
-
-
-def logistic_minimiser(A, y, ridge):
-    """The minimiser, and the gradient there, of a dense or a sparse A."""
-    A = choose_format(A)
-
-    def slope(x):
-        return slope_of_all(A, y, x) + ridge * x
-
-    def hessian(x):
-        return build_hessian(A, ridge, x)
-
-    x = newton(slope, np.zeros(A.shape[1]), hessian)
-    x = refine_minimiser(slope, x, ridge, hessian)
-    return x, slope(x)
-
-
-def search_minimiser(A: "np.ndarray | csr_array", y: np.ndarray, ridge: np.ndarray) -> np.ndarray:
-    """The minimiser if `ridge`, one number per column, is 0 everywhere or for an intercept; empty unless it is unique."""
-    from scipy.sparse import diags_array
-
-    A = choose_format(A)
-    squares = A * A if isinstance(A, np.ndarray) else A.power(2)
-    sizes = np.sqrt(np.ravel(squares.mean(axis=0)) + ridge)
-    is_hopeless = np.ptp(y) == 0 if ridge.any() else A.shape[1] > min(A.shape[0], MOST_FORMED)
-    if is_hopeless or not sizes.all():
-        return np.empty(0)
-    A = A @ diags_array(1 / sizes)
-    ridge = ridge / sizes**2
-
-    def slope(x):
-        return slope_of_all(A, y, x) + ridge * x
-
-    def hessian(x):
-        return build_hessian(A, ridge, x)
-
-    def is_curved(x):
-        return ridge.any() or np.linalg.eigvalsh(hessian(x))[0] > FLAT
-
-    with contextlib.suppress(ValueError), np.errstate(all="ignore"):  # also of a singular Hessian
-        x = newton(slope, np.zeros(sizes.size), hessian)
-        if is_curved(x) and is_curved(x := refine_minimiser(slope, x, 0.0, hessian)):
-            return x / sizes
-    return np.empty(0)
+def average_logistic(A: Matrix, y: np.ndarray, ridge: "float | np.ndarray") -> Regression:
+    """The mean loss of these rows plus the ridge, for the solver."""
+    return Regression(LOGISTIC, choose_format(A), y, np.full(y.size, 1 / y.size), np.full(A.shape[1], ridge))

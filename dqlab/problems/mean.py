@@ -1,7 +1,5 @@
 """The mean of K workers' objectives, equation (59) of Lin et al."""
 
-import functools
-import operator
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
@@ -13,13 +11,15 @@ from .._jit.sequences import ignore_length
 from .._support import _checks
 from ..streams import key
 from ._parts.minimiser import read_minimiser
-from ._parts.newton import newton, refine_minimiser
+from ._parts.newton import newton
+from ._solver import solve_regression
+from .columns import join_columns, name_columns
 from .decentralised import MeanOfWorkers
 from .decorator import problem as own_problem
-from .least_squares import LeastSquares
-from .logistic import Logistic, build_hessian, read_rows
+from .least_squares import MOST_KAPPA, LeastSquares, SparseLeastSquares, analyse_squares, convert_to_rows, stack_rows
 from .own import problem
-from .verbs import Smooth, gradient, value
+from .terms import read_mean
+from .verbs import Problem, Smooth, gradient, read_notes, value
 
 SAME = 1e-10  # minimisers within this relative distance are one, (62): what rounding leaves of equality
 STATIONARY = 1e-6  # the largest gradient at a minimiser, relative to the gradient a distance 1 + |x| away
@@ -38,13 +38,16 @@ class MeanOfProblems(MeanOfWorkers, Smooth, _Fields):
     """Combine one problem per worker into f(x) = (f_1(x) + ... + f_K(x)) / K: equation (59) of Lin et al.
 
     `problems` is a sequence of K >= 1 problems of one class and one dimension. If they are not compiled, neither is
-    their mean.
+    their mean. Problems that have names of columns must have the same, and the mean keeps them.
+
+    This is the plain mean, whatever the problems' numbers of rows. For the model of the pooled rows, give all rows to
+    `LeastSquares` or `Logistic`, with each row's site as ``workers``.
 
     Attributes
     ----------
     minimiser : array, shape (n,)
-        x*, the minimiser of the mean: the workers' own where they share it, else by linear algebra for `LeastSquares`
-        and by Newton's method, to machine precision, for every other class. Empty if it is unknown: Newton's method
+        x*, the minimiser of the mean: the workers' own where they share it, else as for `LeastSquares` and `Logistic`,
+        and by Newton's method for every other class. Empty if it is unknown: for other classes Newton's method
         needs mu > 0. A worker's minimiser at which its gradient does not vanish is not used, with a warning.
     L, mu : float
         The means of L_k and mu_k, equation (61); NaN if one is unknown. See `tightened` for the constants of f itself.
@@ -65,14 +68,15 @@ class MeanOfProblems(MeanOfWorkers, Smooth, _Fields):
 
     def __new__(cls, problems):
         problems = _checked(problems)
+        names = join_columns(problems)
         if _is_plain(problems[0]):
             cls = PlainMean if cls is MeanOfProblems else cls
         else:
             problems = _alike(problems)
         L, mu = (float(np.mean([_read_constant(p, name) for p in problems])) for name in ("L", "mu"))
         shared = _share_minimiser(problems)
-        minimiser = read_minimiser(problems[0]) if shared else _minimiser(problems, mu)
-        return super().__new__(cls, problems, minimiser, L, mu, shared)
+        minimiser = read_minimiser(problems[0]) if shared else _minimiser(problems, L, mu)
+        return name_columns(super().__new__(cls, problems, minimiser, L, mu, shared), names)
 
     @property
     def dim(self):
@@ -118,8 +122,11 @@ class MeanOfProblems(MeanOfWorkers, Smooth, _Fields):
         >>> mean.kappa, mean.tightened().kappa
         (9.0, 1.0)
         """
-        if not isinstance(self.problems[0], LeastSquares):
+        if not isinstance(self.problems[0], (LeastSquares, SparseLeastSquares)):
             raise TypeError(f"tightened: expected problems of LeastSquares, got {type(self.problems[0]).__name__}")
+        if isinstance(self.problems[0], SparseLeastSquares):
+            _, L, mu = analyse_squares(*stack_rows(self.problems), np.zeros(self.dim))
+            return self._replace(L=L / self.workers, mu=mu / self.workers)
         curvatures = np.linalg.eigvalsh(_mean([p.gram for p in self.problems]))
         return self._replace(L=float(curvatures[-1]), mu=float(curvatures[0]))
 
@@ -144,6 +151,12 @@ class PlainMean(MeanOfProblems):
     __slots__ = ()
 
 
+def combine_solved(parts: Iterable[Any], minimiser: np.ndarray, L: float, mu: float) -> MeanOfProblems:
+    """The mean of compiled problems, if its minimiser and its constants are known already."""
+    problems = _alike(tuple(parts))
+    return MeanOfProblems._make((problems, minimiser, L, mu, _share_minimiser(problems)))
+
+
 def _is_plain(part: object) -> bool:
     """Whether compiled code cannot call a worker's problem."""
     verbs = [verb for verb in (value, gradient) if verb.has(part)]
@@ -157,6 +170,8 @@ def _checked(problems):
         raise TypeError(f"problems: expected a sequence of problems, one per worker, got {type(problems).__name__}")
     if not problems:
         raise ValueError("problems: expected at least one worker's problem, got K = 0")
+    if set(map(type, problems)) == {LeastSquares, SparseLeastSquares}:  # the data chose these classes, not the user
+        problems = tuple(name_columns(convert_to_rows(one), one.columns) for one in problems)
     for k, one in enumerate(problems):
         if not hasattr(one, "dim"):
             raise TypeError(f"problems: expected a problem, which has a dim, worker {k} has a {type(one).__name__}")
@@ -179,7 +194,11 @@ def _alike(problems):
         return [float(field) for field in fields] if any(isinstance(field, float) for field in fields) else fields
 
     columns = [fitted(fields) for fields in zip(*problems, strict=True)]
-    return tuple(type(problems[0])._make(fields) for fields in zip(*columns, strict=True))
+    copies = tuple(type(problems[0])._make(fields) for fields in zip(*columns, strict=True))
+    for copy, original in zip(copies, problems, strict=True):
+        if isinstance(original, Problem):
+            vars(copy).update(read_notes(original))
+    return copies
 
 
 def _mean(parts):
@@ -220,28 +239,16 @@ def _is_stationary(problems: tuple[Any, ...], x: np.ndarray) -> bool:
     return bool(here <= STATIONARY * there)
 
 
-def _minimiser(problems, mu):
-    """The minimiser of the mean; empty unless strong convexity guarantees that a stationary point is one."""
+def _minimiser(problems, L, mu):
+    """The minimiser of the mean; empty unless it is known to be the only one."""
+    if isinstance(problems[0], LeastSquares) and 0 < L <= MOST_KAPPA * mu:
+        return np.linalg.solve(_mean([p.gram for p in problems]), _mean([p.moment for p in problems]))
+    if (regression := read_mean(problems)) is not None:
+        return solve_regression(regression)
     if not mu > 0:
         return np.empty(0)
     start = np.zeros(problems[0].dim)
     if all(read_minimiser(p).size and _read_constant(p, "L") > 0 for p in problems):
         start = sum(p.L * read_minimiser(p) for p in problems) / sum(p.L for p in problems)
-    if isinstance(problems[0], LeastSquares):
-        x = np.linalg.solve(_mean([p.gram for p in problems]), _mean([p.moment for p in problems]))
-        return x if np.isfinite(x).all() else start
     x = newton(lambda x: _mean([gradient(p, x) for p in problems]), start)
-    if type(problems[0]) is Logistic:
-        x = _refine_logistic(problems, x, mu)
     return x if _is_stationary(problems, x) else np.empty(0)
-
-
-def _refine_logistic(problems: tuple[Logistic, ...], x: np.ndarray, mu: float) -> np.ndarray:
-    """Continue with exact Hessians: differences of gradients are too rough for unscaled columns."""
-    terms = [(read_rows(p), p.ridge) for p in problems]
-    return refine_minimiser(
-        lambda x: np.sum([gradient(p, x) for p in problems], axis=0),
-        x,
-        mu * len(problems),
-        lambda x: functools.reduce(operator.add, (build_hessian(A, ridge, x) for A, ridge in terms)),
-    )

@@ -23,10 +23,12 @@ def ensure_workers(problem: Any) -> Any:
         return problem
     if type(problem) is not Logistic:  # it has no rows to draw, or is a subclass, which may have another loss
         return MeanOfProblems([problem])
-    return deal_logistic(read_rows(problem), problem.y, 1, problem.ridge, problem.minimiser)
+    return deal_logistic(read_rows(problem), problem.y, [problem.y.size], problem.ridge, problem.minimiser)
 
 
-def deal_logistic(A: Any, y: np.ndarray, count: int, ridge: float, minimiser: np.ndarray) -> DecentralisedLogistic:
-    """Logistic regression whose minimiser is known, with consecutive rows on `count` workers."""
-    held = DecentralisedLogistic.from_data(A, y, count, strength=0)  # 0 skips the solver
+def deal_logistic(
+    A: Any, y: np.ndarray, sizes: list[int], ridge: float, minimiser: np.ndarray
+) -> DecentralisedLogistic:
+    """Logistic regression whose minimiser is known, with so many consecutive rows on each worker."""
+    held = DecentralisedLogistic.from_data(A, y, len(sizes), strength=0, sizes=sizes)  # 0 skips the solver
     return held._replace(strength=ridge, minimiser=minimiser, L=held.L + ridge)

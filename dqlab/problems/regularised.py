@@ -18,9 +18,13 @@ from ..protocols import Problem, Vector
 from . import verbs
 from ._parts.lasso import solve_penalised
 from ._parts.minimiser import read_minimiser
+from ._solver import solve_regression
 from .columns import read_columns
 from .constants import find_convexity
 from .decentralised import worker_gradient, worker_value, workers
+from .mean import MeanOfProblems
+from .origin import read_origin
+from .terms import read_mean, read_regression
 from .verbs import gradient, point, value
 
 CONVEX = ("convex", "strongly convex")
@@ -79,9 +83,9 @@ def regularise(problem: Problem, l1: ArrayLike, *, exempt: Sequence[int] = ()) -
     problem : problem
         With several workers, f is their mean, and the penalty counts once.
     l1 : float, or array of shape (dim,)
-        The weights of the penalty, at least 0.
+        The weights of the penalty, at least 0. One number spares the intercept of a problem with ``intercept=True``.
     exempt : sequence of int
-        The indices of the coordinates without a penalty, such as ``[-1]`` for an intercept in the last place.
+        The indices of the coordinates without a penalty, such as ``[-1]`` for your own column of ones.
 
     Returns
     -------
@@ -98,12 +102,20 @@ def regularise(problem: Problem, l1: ArrayLike, *, exempt: Sequence[int] = ()) -
     [0.75, 0.0, 1.0]
     """
     check_smooth(problem)
-    weights = check_l1(l1, problem.dim)
+    weights = check_l1(l1, problem.dim, read_columns(problem))
+    if np.ndim(l1) == 0 and has_intercept(problem):
+        weights[-1] = 0.0
     for index in np.atleast_1d(exempt).tolist():
         if _checks.integer(index, "exempt", -problem.dim) >= problem.dim:
             raise ValueError(f"exempt: expected indices below the dimension {problem.dim}, got {index}")
         weights[index] = 0.0
     return add_l1(problem, weights)
+
+
+def has_intercept(problem: Problem) -> bool:
+    """Whether the last weight is one that ``intercept=True`` has added."""
+    origins = map(read_origin, [problem, *getattr(problem, "problems", ())])
+    return any(origin is not None and origin.intercept for origin in origins)
 
 
 def add_l1(problem: Problem, weights: ArrayLike, solve: bool = True) -> WithL1:
@@ -120,11 +132,14 @@ def check_smooth(problem: object) -> None:
         raise TypeError(f"problem: expected a problem with a gradient, got {given_name(type(problem))}")
 
 
-def check_l1(l1: Any, dim: int) -> np.ndarray:
-    """A new array with one weight per coordinate."""
+def check_l1(l1: Any, dim: int, names: Sequence[str] = ()) -> np.ndarray:
+    """A new array with one weight per coordinate. A Series whose index has these names may list them in any order."""
     if np.ndim(l1) == 0:
         return np.full(dim, _checks.positive(l1, "l1", zero=True))
     weights = np.array(_checks.vector(l1, "l1", dim), np.float64)
+    labels = [str(label) for label in l1.keys()] if hasattr(l1, "keys") else []
+    if labels and labels != list(names) and sorted(labels) == sorted(names):
+        weights = weights[[labels.index(name) for name in names]]
     if weights.min() < 0:
         raise ValueError(f"l1: expected weights >= 0, got {weights.min():g}")
     return weights
@@ -132,6 +147,9 @@ def check_l1(l1: Any, dim: int) -> np.ndarray:
 
 def find_minimiser(smooth: Problem, l1: np.ndarray) -> np.ndarray:
     """The minimiser of the penalised objective, or an empty array."""
+    regression = read_mean(smooth.problems) if type(smooth) is MeanOfProblems else read_regression(smooth)
+    if regression is not None:
+        return solve_regression(regression, l1)
     unpenalised = read_minimiser(smooth)
     if unpenalised.size or find_convexity(smooth) in CONVEX:
         for start in filter(len, (np.zeros(l1.size), unpenalised)):  # 0 may lie outside the domain of f

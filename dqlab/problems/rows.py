@@ -51,7 +51,9 @@ def csr(A, name="A"):
     """A dense or scipy.sparse matrix of finite numbers, row by row (CSR, float64), in arrays of its own."""
     import scipy.sparse as sp
 
-    A = A.tocsr().copy() if hasattr(A, "tocsr") else sp.csr_array(frames.matrix(A))
+    if hasattr(A, "tocsr") and (A.ndim != 2 or 0 in A.shape):
+        raise ValueError(f"{name}: expected a matrix with rows and columns, got shape {A.shape}")
+    A = sp.csr_array(A, copy=True) if hasattr(A, "tocsr") else sp.csr_array(frames.matrix(A))
     A.data = _checks.vector(A.data, name, finite=False).astype(np.float64, copy=False)
     if not np.isfinite(A.data).all():
         columns = np.unique(A.indices[~np.isfinite(A.data)]).tolist()
@@ -112,7 +114,7 @@ def checked_labels(y, size):
         raise ValueError(
             f"y: expected labels -1 and +1, or 0 and 1, got {np.unique(y)[:5].tolist()}{suggest_labels(y)}"
         )
-    return y
+    return y.copy()
 
 
 def suggest_labels(y: object) -> str:

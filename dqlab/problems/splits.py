@@ -7,6 +7,7 @@ from numpy.typing import ArrayLike
 
 from .._support import _checks
 from .._support._guesses.calls import explain_errors
+from ..streams import stream
 from ._parts.dealt_rows import DEALS, dealing_order
 from ._parts.limits import check_entries
 
@@ -69,6 +70,33 @@ def split_rows(
     """
     order, starts = order_rows(y, workers, rng, deal, sizes, concentration, "workers")
     return np.split(order, starts[1:-1])
+
+
+def assign_rows(y: np.ndarray, workers: Any, name: str = "workers", **split: Any) -> tuple[np.ndarray, np.ndarray]:
+    """`order` and `starts` for a number of workers, with the options of `split_rows`, or for a label per row."""
+    if np.ndim(workers) == 0 and not isinstance(workers, str):
+        deal = _choose_deal(split.get("deal"), split.get("concentration"))
+        rng = split.get("rng")
+        if rng is None and deal in ("shuffled", "dirichlet", "iid"):
+            rng = stream(0, "deal")
+        return order_rows(y, workers, rng, deal, split.get("sizes"), split.get("concentration"), name)
+    for option, given in split.items():
+        if given is not None:
+            raise TypeError(f"{option}: the labels in {name} split the rows already; leave it out")
+    return group_rows(workers, y.size, name)
+
+
+def group_rows(labels: Any, rows: int, name: str) -> tuple[np.ndarray, np.ndarray]:
+    """`order` and `starts` if the rows with one label are one worker's, in the sorted order of the labels."""
+    import pandas as pd
+
+    if np.shape(labels) not in ((rows,), (rows, 1)):
+        given = f"shape {np.shape(labels)}" if np.ndim(labels) else f"{labels!r}; pass the column itself"
+        raise ValueError(f"{name}: expected a label for each of the {rows} rows, got {given}")
+    codes = pd.factorize(np.asarray(_checks.unmasked(labels, name), object).ravel(), sort=True)[0]
+    if codes.min() < 0:
+        raise ValueError(f"{name}: expected a label in every row, got a missing one in row {codes.argmin()}")
+    return np.argsort(codes, kind="stable"), np.concatenate([[0], np.cumsum(np.bincount(codes))])
 
 
 def order_rows(

@@ -3,6 +3,7 @@
 import numpy as np
 
 from .._jit._generic import generic
+from .._jit.constructors import replace_or_override
 from .._support import _checks
 from ..streams.fresh import draw_generator
 
@@ -79,8 +80,25 @@ class Problem:
         super().__setattr__(name, value)
 
     def __reduce__(self):
-        names = vars(self).get("columns")
-        return type(self)._make, (tuple(self),), *([{"columns": names}] if names else [])
+        notes = read_notes(self)
+        return type(self)._make, (tuple(self),), *([notes] if notes else [])
+
+    def _replace(self, /, **changes):
+        """A copy with other fields. It keeps the names of the weights, and its origin if the objective is the same."""
+        copy = replace_or_override(self, **changes)
+        notes = read_notes(self)
+        if not changes.keys() <= {"L", "mu", "minimiser"}:
+            notes.pop("_origin", None)
+        if notes and copy.dim == self.dim:
+            vars(copy).update(notes)
+        return copy
+
+    __replace__ = _replace
+
+
+def read_notes(problem: Problem) -> dict[str, object]:
+    """What a problem knows beside its fields; see columns.py and origin.py."""
+    return {name: note for name, note in vars(problem).items() if name in ("columns", "_origin")}
 
 
 class Smooth(Problem):

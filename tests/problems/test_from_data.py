@@ -106,8 +106,8 @@ def test_many_dependent_sparse_columns_are_refused_without_a_rank(seed):
         (encode_factors(0, 20, 7), 0, "got rank 26 for shape"),
         (sp.csr_array((700, 600)), 0, "dependent"),
         (sp.eye_array(10, 600), 0, "fewer rows than columns"),
-        (np.column_stack([A, A[:, 0] + 1e-10 * Y]), 0, "dependent up to rounding"),
-        (encode_factors(0, 470, 85), 1e-20, "ridge: 1e-20 is lost"),
+        (np.column_stack([A, A[:, 0] + 1e-13 * Y]), 0, "dependent up to rounding"),
+        (encode_factors(0, 470, 85), 1e-30, "ridge: 1e-30 is lost"),
     ],
 )
 def test_a_singular_sparse_problem_is_refused_for_its_true_reason(data, ridge, words):

@@ -16,6 +16,7 @@ from dqlab.comparison._export.script import Script
 from dqlab.lab.store.keys import Describer
 from dqlab.problems import LeastSquares, Logistic, gradient, value
 from dqlab.problems.weights import read_sizes
+from tests.support.versions import build_logistic_regression
 
 RNG = np.random.default_rng(0)
 X = RNG.standard_normal((103, 6)) + 0.5
@@ -75,14 +76,14 @@ def test_least_squares_on_raw_columns_is_scikit_learns(ridge, l1):
 def test_logistic_regression_on_raw_columns_is_scikit_learns(ridge):
     A, y = datasets.load_breast_cancer(return_X_y=True)
     A = A[:, :10]
-    model = linear_model.LogisticRegression(alpha=ridge * len(y), solver="newton-cholesky", tol=1e-13).fit(A, y)
+    model = build_logistic_regression(ridge * len(y), solver="newton-cholesky", tol=1e-13).fit(A, y)
     found = Logistic(A, y, ridge, intercept=True, workers=3).minimiser
     np.testing.assert_allclose(found, [*model.coef_[0], *model.intercept_], rtol=1e-5)
 
 
 def test_the_logistic_lasso_is_scikit_learns_and_predicts_the_observed_fraction():
     options = {"l1_ratio": 1.0, "solver": "saga", "tol": 1e-12, "max_iter": 10**5, "random_state": 0}
-    model = linear_model.LogisticRegression(alpha=0.03 * 103, **options).fit(X, LABELS)
+    model = build_logistic_regression(0.03 * 103, **options).fit(X, LABELS)
     found = Logistic(X, LABELS, l1=0.03, intercept=True).minimiser
     np.testing.assert_allclose(found, [*model.coef_[0], *model.intercept_], atol=1e-7)
     assert 0 < np.count_nonzero(found[:6]) == np.count_nonzero(model.coef_) < 6
@@ -193,7 +194,7 @@ def test_a_call_with_all_fields_fills_the_tuple(cls, y):
     problem = cls(X, y, 0.1)
     assert repr(cls(*problem)) == repr(cls(**problem._asdict())) == repr(dq.jit(lambda one: one)(problem))
     assert problem._replace(mu=7.0).mu == 7.0
-    assert list(inspect.signature(cls).parameters) == ["X", "y", "ridge", "l1", "intercept", "workers"]
+    assert list(inspect.signature(cls).parameters)[:6] == ["X", "y", "ridge", "l1", "intercept", "workers"]
 
 
 @BOTH

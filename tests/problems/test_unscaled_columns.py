@@ -10,8 +10,9 @@ from dqlab import figures, problems
 from dqlab.comparison._scores.minimum import solve
 from dqlab.figures.plots import canvas
 from dqlab.problems import AbsoluteRegression, Hinge, LogisticOracle
-from dqlab.problems._parts import certified, newton
+from dqlab.problems._parts import certified
 from dqlab.problems._parts.bracket import Bracket
+from dqlab.problems._solver import search
 from tests.support.versions import build_logistic_regression
 
 pytestmark = pytest.mark.filterwarnings("error::UserWarning")
@@ -66,10 +67,9 @@ def test_logistic_minimisers(name, ridge):
         assert np.linalg.norm(problem.minimiser - expected) < 1e-6 * np.linalg.norm(expected)
 
 
-def test_an_unfinished_newton_search_is_refused(monkeypatch):
-    monkeypatch.setattr(newton, "REFINEMENTS", 0)
-    with pytest.raises(ValueError, match="standardise"):
-        problems.Logistic.from_data(*load_table("wine")[:2], 1e-8)
+def test_an_unfinished_newton_search_gives_no_minimiser(monkeypatch):
+    monkeypatch.setattr(search, "MOST_STEPS", 3)
+    assert problems.Logistic.from_data(*load_table("wine")[:2], 1e-8).minimiser.size == 0
 
 
 def test_a_large_column_does_not_hide_the_others_from_lbfgs():

@@ -12,6 +12,7 @@ SUITES = {
         "book/test_stored_outputs.py",
         "data/test_embedded.py",
         "papers",
+        "problems/test_raw_tables.py",
         "repo/test_readme.py",
         "theory",
     ],

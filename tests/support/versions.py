@@ -39,4 +39,6 @@ def build_logistic_regression(alpha: float, **options):
     from sklearn.linear_model import LogisticRegression
 
     penalty = {"alpha": alpha} if "alpha" in LogisticRegression().get_params() else {"C": 1 / alpha}
+    if "l1_ratio" in options and LogisticRegression().get_params().get("penalty") == "l2":  # before 1.8
+        penalty["penalty"] = "elasticnet"
     return LogisticRegression(**penalty, **options)

@@ -98,8 +98,10 @@ def _reduce_by_pickle(value: object) -> Parts | Name:
     build, arguments, state, items, pairs = padded[:5]
     if _has_unused_penalty(value):
         arguments = reduced[1][:-1]
-    if is_instance(value, "dqlab.problems.verbs", "Problem") and type(state) is dict and [*state] == ["columns"]:
-        state = None  # the names of a problem's weights change no result
+    if is_instance(value, "dqlab.problems.verbs", "Problem") and type(state) is dict:
+        state = {
+            name: note for name, note in state.items() if name != "columns"
+        } or None  # the names of a problem's weights change no result
     if type(state) is dict:
         state = {name: item for name, item in state.items() if not _is_derived(value, name)}
     return build, arguments, state, tuple(items or ()), tuple(pairs or ())
