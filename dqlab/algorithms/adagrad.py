@@ -65,16 +65,15 @@ def cmd_adagrad(problem, *, delta=1e-3, **options) -> SparseRun:
     Parameters
     ----------
     problem : problem
-        Its nodes are the M workers, such as `dqlab.problems.DecentralisedLogistic` with strength 0: the penalty is the algorithm's.
-        A problem without workers counts as one worker.
+        Its nodes are the M workers; a problem without workers counts as one. Its l1 penalty, if it has one, is phi.
     steps : int
         T >= 1.
     batch : int
         How many samples every worker draws in a step, with replacement. A problem without samples gives its exact gradient.
     stepsize : float
         eta > 0.
-    penalty : float
-        lambda > 0 of phi(x) = lambda |x|_1.
+    penalty : float, optional
+        lambda > 0 of phi(x) = lambda |x|_1, for a problem without an l1 penalty. The run's `loss` is then f alone.
     delta : float
         delta > 0. The paper calls it small and does not say how small. A coordinate whose gradients are far above delta first moves
         by about eta, whatever its scale; far below, by eta / delta times the gradient. The theorems ask for delta >= max |q_t|,

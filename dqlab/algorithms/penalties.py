@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -53,15 +53,3 @@ def open_l1(problem: Problem, penalty: object, controls: Controls) -> tuple[Prob
     is_wanted = controls.diagnoses and read_minimiser(smooth).size
     minimiser = find_minimiser(smooth, l1) if is_wanted else np.empty(0)
     return problem, controls._replace(objective=WithL1(smooth, l1, minimiser))
-
-
-def write_mask(problem: WithL1, title: str, options: dict[str, Any]) -> dict[str, Any]:
-    """The options with the problem's penalty as Part IV takes it: one weight, and the coordinates that have it."""
-    if not options.keys().isdisjoint(("penalty", "penalise")):
-        raise TypeError(TWICE)
-    weight = float(problem.l1.max())
-    if not np.isin(problem.l1, (0.0, weight)).all():
-        raise ValueError(
-            f"problem: {title} needs one l1 weight for all penalised coordinates; choose 'EF21' or 'DIANA'"
-        )
-    return options | {"penalty": weight, "penalise": problem.l1 > 0}

@@ -63,7 +63,7 @@ def list_states(method, quantizer, steps):
 @pytest.mark.parametrize("name", REFERENCES)
 def test_exact_messages_match_the_reference(name):
     reference, fields = REFERENCES[name]
-    assert_close(run(name, **fields).iterates, reference(GRADS, X0, T, **fields))
+    assert_close(run(name, dqq.Identity(), **fields).iterates, reference(GRADS, X0, T, **fields))
 
 
 @pytest.mark.compiled

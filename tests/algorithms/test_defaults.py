@@ -157,6 +157,21 @@ def test_a_problem_that_knows_only_its_constants_gets_a_radius_and_a_distance():
     assert averaged.chosen["radius"] == "4" and averaged.loss[-1] < 0.1 * averaged.loss[0]
 
 
+@pytest.mark.parametrize("name", ["WorkerDQGD", "SimQ+", "QuanTimed-DSGD", "QCMD"])
+def test_a_method_of_each_paper_needs_only_its_name_and_the_workers_smoothness(name):
+    known = Logistic(*load_tables()["wine"], ridge=0.01, intercept=True, workers=4)
+    parts = range(4)
+    blind = dq.problems.from_functions(
+        [functools.partial(dq.problems.worker_value, known, k) for k in parts],
+        [functools.partial(dq.problems.worker_gradient, known, k) for k in parts],
+        known.dim,
+        L=dq.problems.worker_smoothness(known),
+    )
+    run = dq.run(name, blind)
+    assert measure_gap(run, known) < 0.5
+    assert run.bits_up[-1] < 8 * known.dim * run.messages[-1]
+
+
 def test_a_users_method_declares_its_quantizer_and_keeps_its_own_words():
     class Descent(NamedTuple):
         stepsize: float

@@ -52,7 +52,7 @@ class Ista(NamedTuple):
 def test_a_proximal_method_finds_scikit_learns_lasso_with_a_free_intercept(method, options):
     run = dq.run(method, LASSO, steps=200, **options)
     assert run.final == pytest.approx(BEST, abs=1e-5)
-    assert getattr(run, "objective", run.loss)[-1] == pytest.approx(value(LASSO, run.final), rel=1e-12)
+    assert run.loss[-1] == pytest.approx(value(LASSO, run.final), rel=1e-12)
     gaps = run.plot("gap").lines[0].get_ydata()
     assert gaps[0] == pytest.approx(value(LASSO, np.zeros(6)) - value(LASSO, BEST)) and abs(gaps[-1]) < 1e-6
 
@@ -61,7 +61,7 @@ def test_the_papers_functions_take_the_problem_too():
     assert dq.algorithms.admm_adaptive(LASSO, stepsize=0.02).distance[-1] < 1e-6
     run = dq.algorithms.prox_gd(LASSO, steps=200, batch=1, stepsize=0.003)
     assert run.final == pytest.approx(BEST, abs=1e-5)
-    assert run.loss[-1] == pytest.approx(value(LASSO.smooth, run.final))
+    assert run.loss[-1] == pytest.approx(value(LASSO, run.final))
     with pytest.raises(TypeError, match="gd has no proximal step"):
         dq.algorithms.gd(LASSO)
 
@@ -71,9 +71,15 @@ def test_the_option_penalty_is_such_a_problem(name):
     expected = dq.run(name, regularise(SMOOTH, 0.05), steps=20, stepsize=0.5)
     for word in ("penalty", "l1"):
         run = dq.run(name, SMOOTH, steps=20, stepsize=0.5, **{word: 0.05})
-        assert np.array_equal(run.final, expected.final) and np.array_equal(run.loss, expected.loss)
+        assert np.array_equal(run.final, expected.final)
+        assert np.array_equal(getattr(run, "objective", run.loss), expected.loss)
         with pytest.raises(TypeError, match="l1 penalty already"):
             dq.run(name, LASSO, stepsize=0.5, **{word: 0.05})
+
+
+def test_with_the_option_penalty_the_loss_of_part_iv_is_f_alone():
+    run = dq.run("QRDA", SMOOTH, steps=20, penalty=0.05)
+    assert run.loss[-1] == pytest.approx(value(SMOOTH, run.model))
 
 
 @pytest.mark.parametrize("name", [name for name, method in METHODS.items() if not read_traits(method).proximal])

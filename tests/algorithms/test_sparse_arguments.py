@@ -52,7 +52,7 @@ def test_a_learners_problem_runs_in_plain_python_and_float32_stays(name):
         ({"stepsize": 0.0}, "stepsize: expected a finite number > 0, got 0.0"),
         ({"stepsize": -1}, "stepsize"),
         ({"penalty": -0.1}, "penalty: expected a finite number > 0, got -0.1"),
-        ({"penalty": 0.0}, r"penalty: expected a number > 0; .* give penalise=np.zeros\(dim, bool\), got 0"),
+        ({"penalty": 0.0}, r"penalty: expected a number > 0; .* leave it out, got 0"),
         ({"penalty": np.nan}, "penalty"),
         ({"select": "both"}, "select: expected one of 'shared', 'local', None|select: expected one of None"),
         ({"feedback": 1}, "feedback: expected True or False, got 1"),

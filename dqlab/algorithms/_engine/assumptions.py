@@ -112,9 +112,7 @@ def can_refute_minimum(problem: Problem, setting: Setting, outcome: Outcome) -> 
         return False
     if read_minimum(problem) is not None:
         return True
-    # The minimiser may be that of f plus a penalty, or within a constraint.
-    is_penalised = bool(setting.update and np.any(setting.update[2]))
-    if is_penalised or has_reached(outcome, ROUNDING):
+    if has_reached(outcome, ROUNDING):
         return False
     # The library's own minimisers are exact, and evaluating f there needs a compilation. But users can replace them.
     return is_given(problem) or is_flat(outcome.measurements["distance"])

@@ -63,6 +63,11 @@ class AveragedRun(Run):
     minimum: float = 0.0
 
     @property
+    def model(self) -> np.ndarray:
+        """`average`, which the last loss belongs to."""
+        return cast(np.ndarray, self.average)
+
+    @property
     def steps(self):
         """T, how many queries were made."""
         return int(self.recorded[-1])
@@ -185,7 +190,7 @@ def run_averaged(function, method, setting, iterates):
     outcome = run_loop(function.label, method, setting, trace, seconds)
     fields = gather_run(function.label, method, setting, outcome, seconds, np.empty(0))
     if iterates:
-        fields["iterates"] = trace.iterates
+        fields["iterates"] = trace.iterates[: outcome.ledger.size + 1]
     fields["_finding"] = review_run(method, setting, outcome, trace.final, fields["loss"])
     return AveragedRun(
         **fields, final=trace.final, recorded=outcome.recorded, average=trace.average, minimum=float(oracle.minimum)

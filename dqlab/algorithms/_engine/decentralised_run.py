@@ -59,7 +59,7 @@ class DecentralisedRun(Recorded):
     seed : int
     lengths : array of int, shape (T, n), or None
         The bits that every node sent, where the quantizer's messages vary in length.
-    metrics : structured array, or None
+    metrics, converged
         As in `Run`.
     ledger : structured array, shape (T,)
         What every step cost, as in a `Run`.
@@ -94,8 +94,14 @@ class DecentralisedRun(Recorded):
     lengths: np.ndarray | None = None
     ledger: np.ndarray | None = None
     metrics: np.ndarray | None = None
+    converged: bool | None = field(default=None, kw_only=True)
     _finding: Finding | None = field(default=None, kw_only=True)  # see `assumptions`
     _false_costs: FalseCosts = field(default=FalseCosts(), kw_only=True)
+
+    @property
+    def model(self) -> np.ndarray:
+        """`average`, which the last loss belongs to."""
+        return self.average
 
     @property
     def iterates(self):

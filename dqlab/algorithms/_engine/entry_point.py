@@ -14,6 +14,7 @@ from ..._jit.edits.check import call_checked
 from ..._support import _checks
 from ..._support._guesses.calls import explain_errors, refuse_kind
 from ..._support._guesses.spellings import respell_keywords
+from ..._support.deferred import read_signature
 from ...networks import Mixing
 from ...problems.one_worker import ensure_workers
 from ...problems.regularised import WithL1, regularise
@@ -22,7 +23,7 @@ from ...quantizers._interface.unsized import Unsized, bind_dim
 from ...quantizers.verbs import encode
 from ..hypotheses import warn_of_violations
 from ..names import find_method, resolve_method
-from ..penalties import require_proximal, write_mask
+from ..penalties import require_proximal
 from .budget import Budget, check_budget
 from .decentralised_run import DecentralisedRun
 from .limits import check_steps
@@ -42,6 +43,7 @@ from .traits import read_traits
 from .transport.exact import DOUBLE, check_exact_bits
 
 USUAL_STEPS = 200
+MOST_STEPS_FOR_TOL = 10_000
 Quantizers = Quantizer | Sequence[Quantizer] | None
 
 if TYPE_CHECKING:
@@ -128,12 +130,13 @@ def run(
         What is minimised. Where several workers hold it, each may send a message in every step. A problem without
         workers counts as one worker; a graph needs two or more. An l1 penalty needs a method with a proximal step.
         For the methods of Part II, one worker per step, drawn at random, sends its gradient; the weights stay in a ball
-        whose ``radius`` is twice the minimiser's length unless given.
+        whose ``radius`` is twice the minimiser's length unless given. Without a minimiser it is |grad f(0)| / mu, or else
+        30 |grad f(0)| / L, which is a guess.
     quantizer : quantizer, or a sequence of them, optional
         What messages pass through: one for all workers, or one each. Exact numbers unless given.
     steps : int, optional
-        T, from 1 to 10**8; 200 if neither this nor a budget is given, but `admm_adaptive` ends when it has converged.
-        With both, the run ends at whichever comes first.
+        T, from 1 to 10**8. Without this and a budget it is 200, or 10,000 with ``tol``, but `admm_adaptive` ends when
+        it has converged. With both, the run ends at whichever comes first.
     budget_bits : float, optional
         How many bits all workers together may send; the run ends at the last step that fits. A function whose
         parameters depend on the number of steps may be run two or three times to find that step.
@@ -155,6 +158,9 @@ def run(
           are always recorded;
         - ``metrics``: functions of the iterate by name, evaluated at the recorded steps; see ``run.metrics[name]``. A
           class with a server then computes its loss only if ``record`` names it;
+        - ``tol``: end once the gradient at ``run.model`` is at most this fraction of its length at the start; with an l1
+          penalty, the shortest subgradient. ``run.converged`` says whether it is. The simulation tests that at recorded
+          steps, about 2 % apart or more, and charges nothing for it. Only `admm_adaptive` has a test of its own, and pays;
         - ``exact_bits``, 64 or 32: the width to which float64 values without a quantizer are rounded, and at which they
           are charged.
 
@@ -216,7 +222,8 @@ def run(
     if steps is not None:
         steps = check_steps(steps)
     elif budget_bits is None and not read_traits(chosen).chooses_length:
-        steps = USUAL_STEPS
+        has_tol = options.get("tol") is not None and "tol" not in getattr(chosen, "_fields", ())
+        steps = MOST_STEPS_FOR_TOL if has_tol else USUAL_STEPS
     budget = check_budget(budget_bits, steps)
     check_exact_bits(options.get("exact_bits", DOUBLE))
     title = method if isinstance(method, str) else getattr(chosen, "__name__", given_name(type(chosen)))
@@ -248,7 +255,7 @@ def run(
         warn_of_short_schedule(finished, budget)
     if call.chosen:
         vars(finished)["chosen"] = call.chosen
-    return finished._remember(objective) if objective else finished
+    return finished
 
 
 def prepare_call(
@@ -261,13 +268,11 @@ def prepare_call(
         require_proximal(method, title)
         problem = regularise(problem, options.pop("l1"))
     objective = None
-    is_sparse = read_traits(method).setting == "sparse"
     if isinstance(problem, WithL1):
         require_proximal(method, title)
         objective, problem = problem, problem.smooth
-        options = write_mask(objective, title, options) if is_sparse else options
     options = draw_start(problem, options, seed)
-    problem = ensure_workers(problem) if is_sparse else problem
+    problem = ensure_workers(problem) if read_traits(method).setting == "sparse" else problem
     return complete_call(method, title, problem, quantizer, options, objective), objective
 
 
@@ -280,6 +285,9 @@ def split_controls(method: object, options: Options, budget: Budget) -> tuple[Co
     default = () if metrics else ("loss",)
     controls = read_record(others.pop("record", Controls(default)), default)
     controls = controls._replace(metrics=controls.metrics + metrics)
+    has_own_test = inspect.isfunction(method) and "tol" in read_signature(method).parameters
+    if not has_own_test and (tol := others.pop("tol", None)) is not None:
+        controls = controls._replace(tol=_checks.positive(tol, "tol"))
     return controls._replace(budget=budget, exact_bits=int(others.pop("exact_bits", DOUBLE))), others
 
 

@@ -41,13 +41,13 @@ def run_on_graph(
     needs_costs = varies or setting.link is not None or isinstance(setting.problem, NodeBatches)
     details: Details = "costs" if needs_costs else "clipping"
     outcome = run_loop(name, method, setting, trace, details="none" if are_alike else details)
+    steps = outcome.ledger.size
     batches = wire.batches
     if isinstance(setting.problem, NodeBatches):
         has_rested = check_work(name, setting.problem, outcome)
-        batches = np.where(has_rested, 0, setting.problem.batches)
+        batches = np.where(has_rested, 0, setting.problem.batches[:steps])
         if setting.computing is not None:
-            setting = setting._replace(computing=np.where(has_rested, 0.0, setting.computing))
-    steps = outcome.ledger.size
+            setting = setting._replace(computing=np.where(has_rested, 0.0, setting.computing[:steps]))
     final = trace.final.astype(np.float64, copy=False)
     return DecentralisedRun(
         name,
@@ -71,6 +71,7 @@ def run_on_graph(
         lengths=outcome.tabulate("bits") if varies else None,
         ledger=outcome.ledger,
         metrics=outcome.metrics,
+        converged=outcome.converged,
         _finding=review_run(method, setting, outcome, trace.final, outcome.read("loss")),
         _false_costs=outcome.false_costs,
     )._remember(setting.problem)

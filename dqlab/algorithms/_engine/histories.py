@@ -14,7 +14,7 @@ PROBLEM = "_problem"  # an attribute of a run, from which f* is computed on dema
 # These have an entry, or a row of workers, for every step, whichever steps were recorded.
 PER_STEP = ("inputs", "ranges", "outside", "batches", "lengths", "selected", "selected_down", "active")
 LINEAR = ("outside", "batches", "lengths", "selected", "selected_down", "active", "nonzeros", "sparsity")
-VECTORS = ("final", "average", "recorded_steps", "ledger")  # no histories, whatever their length
+VECTORS = ("final", "average", "model", "recorded_steps", "ledger")  # no histories, whatever their length
 
 
 class HasSteps(Protocol):

@@ -39,18 +39,21 @@ def evaluate_metric(name: str, function: MetricFunction, iterate: np.ndarray) ->
 class Observer:
     """What the loop calls at every recorded step, after it has copied the iterate to `iterate`."""
 
-    def __init__(self, metrics: Metrics, iterate: np.ndarray) -> None:
+    def __init__(self, metrics: Metrics, iterate: np.ndarray, watch: Callable[[], None] | None) -> None:
+        self._watch = watch
         self._metrics = metrics
         self._iterate = iterate
         self._rows: list[tuple[float, ...]] = []
 
     def __call__(self) -> None:
         self._rows.append(tuple(evaluate_metric(name, function, self._iterate) for name, function in self._metrics))
+        if self._watch:
+            self._watch()
 
     @property
     def address(self) -> int:
         """For `call_back`; 0 if there is nothing to evaluate."""
-        return id(self) if self._metrics else 0
+        return id(self) if self._metrics or self._watch else 0
 
     def tabulate(self) -> np.ndarray | None:
         return np.array(self._rows, [(name, np.float64) for name, _ in self._metrics]) if self._metrics else None

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from ..._support import _checks
-from ...problems import LpBall, gradient, query, value, worker_gradient, worker_smoothness
+from ...problems import LpBall, gradient, query, smoothness, value, worker_gradient, worker_smoothness
 from ...problems._parts.minimiser import read_minimiser
 from ...problems.oracles import Oracle
 from ...problems.own import problem
@@ -16,6 +16,9 @@ from .options.arguments import count_workers
 from .run import is_compiled
 
 ROOM = 2.0  # the ball's radius over the length of the minimiser, so that the projection does not find it for the method
+# Without a minimiser or mu nothing bounds the weights, so the radius is a guess: this many first gradient steps. On four
+# standardised tables the minimiser was 3 to 11 steps away, and a ball that was too large did less harm than a small one.
+REACH = 30.0
 
 
 class _Fields(NamedTuple):
@@ -52,7 +55,7 @@ query.register(PlainRandomWorker, compiled=False)(RandomWorker.query)
 
 
 def choose_radius(whole: Any, x0: Any) -> float:
-    """The radius of a ball around 0 that holds the start and the minimiser."""
+    """The radius of a ball around 0 that holds the start and, if anything bounds it, the minimiser."""
     minimiser = read_minimiser(whole)
     mu = getattr(whole, "mu", None) or 0.0
     if minimiser.size:
@@ -60,9 +63,7 @@ def choose_radius(whole: Any, x0: Any) -> float:
     elif mu > 0:
         radius = np.linalg.norm(gradient(whole, np.zeros(whole.dim))) / mu
     else:
-        raise TypeError(
-            "radius: the problem knows neither its minimiser nor mu > 0; give a bound on the weights' length"
-        )
+        radius = REACH * np.linalg.norm(gradient(whole, np.zeros(whole.dim))) / smoothness(whole)
     return float(max(radius, 0.0 if x0 is None else ROOM * np.linalg.norm(x0))) or 1.0
 
 

@@ -32,7 +32,7 @@ AGAINST = {"bits": "bits sent"} | {
 
 
 @explain_missing(
-    "The last point is run.final, the objective run.loss, and the cost run.bits_up or run.seconds; "
+    "The weights are run.model, the objective run.loss, and the cost run.bits_up or run.seconds; "
     "run.plot() draws it, and run.save(path) stores it. For a table use "
     "pandas.DataFrame([run.recorded, run.bits_up, run.loss], ['step', 'bits', 'loss']).T"
 )
@@ -52,7 +52,7 @@ class Recorded:
     seconds : array
         Simulated time.
     final : array
-        Where the run ended.
+        The last iterate; `model` is the result.
     chosen : dict
         What `dqlab.run` chose for the options that the call left out, as text.
     """

@@ -3,7 +3,7 @@
 import math
 from collections.abc import Iterable
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, cast
 
 import numpy as np
 
@@ -19,11 +19,11 @@ from ...protocols.findings import Finding
 from ...quantizers import decode, encode, inside, overflows, quantize, quantize_rows, quantize_selected, rate, turn
 from ...quantizers._interface.unsized import Unsized, bind_dim
 from ...quantizers.covering import own_norm_cells
-from ..penalties import require_proximal, write_mask
+from ..penalties import require_proximal
 from .false_costs import FalseCosts
 from .limits import check_steps
 from .recorded import Recorded
-from .traits import declare, read_traits
+from .traits import declare
 from .worker_tables import ExpandedOnAccess
 
 
@@ -70,8 +70,7 @@ class Run(Recorded):
     metrics : structured array, or None
         ``run.metrics[name]`` has the values of a function in the option ``metrics`` at the recorded steps.
     converged : bool or None
-        Whether the workers' true gradients have confirmed the result. Only the default form of `admm_adaptive` tests
-        that; other runs have None.
+        Whether the run has met the option ``tol`` of `dqlab.run`, or `admm_adaptive` its own test; None without either.
     """
 
     name: str
@@ -100,6 +99,11 @@ class Run(Recorded):
     def recorded(self):
         """The steps t: all of them, unless ``record`` selects some."""
         return np.arange(self.distance.size) if self.recorded_steps is None else self.recorded_steps
+
+    @property
+    def model(self) -> np.ndarray:
+        """The weights that the last loss belongs to: `final`, but `average` in Part II and on a graph."""
+        return cast(np.ndarray, self.final)
 
     @property
     def bits(self):
@@ -155,7 +159,7 @@ def bind_quantizers(options: dict[str, Any], dim: int) -> dict[str, Any]:
 
 
 def adapt_arguments(function: Any, arguments: tuple[Any, ...], keywords: dict[str, Any]) -> Call:
-    """A call of one of the papers' functions, with dimensions for its quantizers, and an l1 penalty placed or refused."""
+    """A call of one of the papers' functions, with dimensions for its quantizers, after a check that it can have the l1 penalty."""
     name = next(iter(read_signature(function).parameters))
     if not arguments and name in keywords:
         arguments = (keywords.pop(name),)
@@ -164,8 +168,6 @@ def adapt_arguments(function: Any, arguments: tuple[Any, ...], keywords: dict[st
     problem, *others = arguments
     if isinstance(problem, WithL1):
         require_proximal(function, function.__name__)
-        if read_traits(function).setting == "sparse":
-            problem, keywords = problem.smooth, write_mask(problem, function.__name__, keywords)
     dim = problem.shape[-1] if isinstance(problem, np.ndarray) and problem.ndim else getattr(problem, "dim", None)
     if dim is None:  # the function says what is wrong
         return arguments, keywords

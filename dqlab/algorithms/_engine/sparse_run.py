@@ -27,9 +27,10 @@ class SparseRun(Recorded):
     recorded : array of int
         How many steps were made, 0 and T among them.
     loss : array
-        f at the iterate after this number of steps.
+        The problem's value at the iterate after this number of steps. It includes the problem's l1 penalty, but not the
+        method's ``penalty``.
     objective : array
-        f + phi, the loss and lambda times the sum of the penalised coordinates' magnitudes.
+        f + phi, where phi is either penalty: lambda times the sum of the penalised coordinates' magnitudes.
     sparsity : array
         The share of penalised coordinates that are exactly zero; NaN where none is penalised.
     error : array
@@ -64,7 +65,7 @@ class SparseRun(Recorded):
     seed : int
     lengths : array of int, shape (T, M)
         The bits of every worker's messages.
-    metrics : structured array, or None
+    metrics, converged
         As in `Run`.
     ledger : structured array, shape (T,)
         What every step cost, as in a `Run`.
@@ -109,9 +110,15 @@ class SparseRun(Recorded):
     ledger: np.ndarray | None = None
     iterates: np.ndarray | None = None
     metrics: np.ndarray | None = None
+    converged: bool | None = field(default=None, kw_only=True)
     _finding: Finding | None = field(default=None, kw_only=True)  # see `assumptions`
     _legend: str = field(default="", kw_only=True)
     _uplink_label = "bits up, sent by all workers"
+
+    @property
+    def model(self) -> np.ndarray:
+        """`final`, which the last loss belongs to."""
+        return self.final
 
     @property
     def bits(self):

@@ -8,9 +8,11 @@ from ...clock import Clock, Link
 from ...clock.timing import find_link
 from ...problems.minibatches import Minibatches, draw_minibatches
 from ...problems.one_worker import ensure_workers
+from ...problems.regularised import WithL1
 from ...quantizers import Float32, Identity, selected_bits
 from ...quantizers.masks import bits_of_some
 from ...streams import stream
+from ..penalties import TWICE, open_l1
 from .assumptions import review_run
 from .execution import price_link, run_loop
 from .ledger import accumulate
@@ -26,7 +28,7 @@ from .transport.channels import Channel, Downlink, open_channel, refuse_common_k
 from .transport.wire import build_wire
 
 SINGULAR = "H_t would be singular at coordinates never seen; give delta > 0, such as 1e-3"
-UNPENALISED = "expected a number > 0; for a model without a penalty give penalise=np.zeros(dim, bool)"
+UNPENALISED = "expected a number > 0; for a model without a penalty leave it out"
 
 QUANTIZED = {"CMD adagrad": "QCMD", "RDA adagrad": "QRDA"}  # the names of Xu et al., for legends
 
@@ -37,7 +39,7 @@ def begin(
     steps,
     batch,
     stepsize,
-    penalty,
+    penalty=None,
     uplink=None,
     downlink=None,
     select="shared",
@@ -50,20 +52,19 @@ def begin(
     history=False,
 ) -> Setting:
     """Check the options that all of these methods share."""
+    steps, batch = check_steps(steps), _checks.integer(batch, "batch", 1)
+    problem, controls = open_l1(problem, 0.0, read_spaced_record(record, steps))
     problem = ensure_workers(problem)
     check_problem(problem, "a problem that workers hold,", ("nodes", "dim"), "DecentralisedLogistic")
     check_flags(feedback=feedback, history=history)
     checked_link(find_link(link), Link)
-    steps, batch = check_steps(steps), _checks.integer(batch, "batch", 1)
-    penalise = checked_penalise(penalise, problem.dim)
-    penalty = (
-        above_zero(penalty, "penalty", UNPENALISED)
-        if penalise.any()
-        else _checks.positive(penalty, "penalty", zero=True)
-    )
+    penalty, penalise = read_phi(controls.objective, penalty, penalise, problem.dim)
+    has_l1 = controls.objective is not None
+    if penalise.any() and not has_l1:
+        controls = controls._replace(objective=WithL1(problem, penalty * penalise, np.empty(0)))
     select = None if select is False else select  # an experiment file has no None
     masked = _checks.choice(select, "select", (None, "shared", "local")) is not None
-    x0, controls = checked_point(x0, "x0", problem), read_spaced_record(record, steps)
+    x0 = checked_point(x0, "x0", problem)
     refuse_slope(controls)
     up = open_masked(uplink, "uplink", problem.dim, masked, stream(seed, "encoder"), controls.exact_bits)
     down = open_masked(downlink, "downlink", problem.dim, masked, stream(seed, "server"), controls.exact_bits)
@@ -86,7 +87,26 @@ def begin(
     wire = build_wire(up, problem.nodes, controls.exact_bits)
     wire = wire._replace(down=Downlink(down.codecs), samples=stream(seed, "samples"), server=server)
     update = _checks.positive(stepsize, "stepsize"), penalty, penalise
-    return Setting(problem, wire, x0, steps, controls, link, seed, update=update)
+    return Setting(problem, wire, x0, steps, controls, link, seed, update=update, has_l1=has_l1)
+
+
+def read_phi(objective: WithL1 | None, penalty: object, penalise: object, dim: int) -> tuple[float, np.ndarray]:
+    """lambda and the coordinates that it penalises: those of the problem's l1 penalty, or else of the options."""
+    is_given = penalty is not None or penalise is not None
+    if is_given and objective:
+        raise TypeError(TWICE)
+    if is_given:
+        mask = checked_penalise(penalise, dim)
+        if mask.any():
+            return above_zero(penalty, "penalty", UNPENALISED), mask
+        return _checks.positive(0.0 if penalty is None else penalty, "penalty", zero=True), mask
+    l1 = objective.l1 if objective else np.zeros(dim)
+    weight = float(l1.max())
+    if not np.isin(l1, (0.0, weight)).all():
+        raise ValueError(
+            "problem: this method needs one l1 weight for all penalised coordinates; choose 'EF21' or 'DIANA'"
+        )
+    return weight, l1 > 0
 
 
 def open_masked(quantizer, name, dim, masked, rng, exact_bits):
@@ -153,11 +173,12 @@ def execute(function, setting, update, keep=False) -> SparseRun:
     counted = int(trace.penalise.sum())
     is_quantized = not isinstance(unwrap(setting.quantizer), (Float32, Identity))
     history = {"g": slice(M), "syn": M, "q": M + 1}
+    objective = outcome.read("loss") + outcome.read("penalty")
     return SparseRun(
         function.label,
         at,
-        loss=outcome.read("loss"),
-        objective=outcome.read("loss") + outcome.read("penalty"),
+        loss=objective if setting.has_l1 else outcome.read("loss"),
+        objective=objective,
         sparsity=1 - trace.nonzeros[at] / counted if counted else np.full(at.size, np.nan),
         error=mean_so_far(server.lost[:steps, :M].mean(axis=1), at) / x0.size,
         error_down=mean_so_far(server.lost[:steps, M], at) / x0.size,
@@ -170,8 +191,8 @@ def execute(function, setting, update, keep=False) -> SparseRun:
         nonzeros=trace.nonzeros[: steps + 1],
         final=trace.final,
         average=trace.total / steps,
-        x=trace.x if kept else None,
-        **{name: server.history[:, part].copy() if kept else None for name, part in history.items()},
+        x=trace.x[: steps + 1] if kept else None,
+        **{name: server.history[:steps, part].copy() if kept else None for name, part in history.items()},
         stepsize=update.stepsize,
         penalty=update.penalty,
         delta=update.delta,
@@ -179,10 +200,11 @@ def execute(function, setting, update, keep=False) -> SparseRun:
         lengths=outcome.tabulate("bits"),
         ledger=outcome.ledger,
         metrics=outcome.metrics,
-        _finding=review_run(method, setting, outcome, trace.final, outcome.read("loss")),
+        converged=outcome.converged,
+        _finding=review_run(method, setting, outcome, trace.final, objective),
         iterates=outcome.iterates,
         _legend=QUANTIZED.get(function.label, "") if is_quantized else "",
-    )
+    )._remember(setting.objective)
 
 
 def price_separate_links(method, setting):

@@ -10,7 +10,7 @@ from ...protocols import Stepsize
 from .._engine.method import method, transmit
 from .._engine.traits import Traits
 from .._engine.transport.operations import broadcast
-from ..defaults import damp_stepsize
+from ..defaults import BITS, damp_stepsize
 
 
 @method(traits=Traits(quantizer="contraction", defaults={"stepsize": damp_stepsize}))
@@ -54,12 +54,13 @@ class ErrorFeedback(NamedTuple):
         return x - self.stepsize * broadcast(wire, t, g) + self.momentum * (x - before), x, errors
 
 
-@method(traits=Traits(quantizer="contraction", defaults={"stepsize": damp_stepsize}))
+@method(traits=Traits(quantizer="contraction", defaults={"bits": BITS, "stepsize": damp_stepsize}))
 class WorkerDQGD(NamedTuple):
     """DQ-GD, Algorithm 1 of Lin et al., run by every worker with its own error.
 
     Worker k sends q_k = Q(u_k) with u_k = g_k(x + eta e_k) - e_k, and keeps e_k <- q_k - u_k; x <- x - eta mean_k q_k.
     For one worker this is `dq_gd`. The paper has no such method for several workers, and no theorem covers it.
+    Without a quantizer, `dqlab.run` gives it 4 bits per coordinate.
 
     Parameters
     ----------

@@ -57,6 +57,7 @@ OF_CLASSES = (
     "work",
     "speeds",
     "exact_bits",
+    "tol",
 )
 
 

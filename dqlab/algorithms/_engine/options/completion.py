@@ -77,8 +77,6 @@ def complete_call(
         chosen |= place_graph(method, title, problem, given)
     if inspect.isfunction(method):
         chosen |= place_batch(method, problem, given)
-    if traits.setting == "sparse" and given.keys().isdisjoint(("penalty", "penalise")):
-        given |= {"penalty": 0.0, "penalise": False}
     if callable(method) and gradient.has(problem):  # an instance has all its values
         chosen |= fill_defaults(method, title, problem, sent, given, objective)
     others = {name: value for name, value in given.items() if name in fields or name not in ("bits", "graph")}

@@ -19,6 +19,7 @@ from ..transport.exact import DOUBLE
 QUANTITIES = ("loss", "iterates", "slope")
 NEVER = 1 << 62  # a step that no run reaches
 SPACED = 50  # how many steps the functions of Parts II to IV record by default
+SPACED_FOR_TOL = 500  # the same with ``tol``, which only a recorded step can meet
 
 
 class Controls(NamedTuple):
@@ -26,6 +27,7 @@ class Controls(NamedTuple):
     when: int | np.ndarray | None = None  # every n-th step, these steps, or the method's default
     budget: Budget = UNLIMITED
     exact_bits: int = DOUBLE
+    tol: float = 0.0  # see `tolerance`; 0 for none
     metrics: Metrics = ()
     measures: bool = True  # False skips losses, distances and all else but the metrics
     diagnoses: bool = True  # False for callers that read neither `inputs` nor the distance of a penalised run
@@ -74,7 +76,8 @@ def read_steps(when: object) -> int | np.ndarray:
 def read_spaced_record(record: object, steps: int) -> Controls:
     """The argument ``record`` of the functions of Parts II to IV, where a number says how many steps are recorded."""
     if isinstance(record, Controls):
-        return record if record.when is not None else record._replace(when=space_steps(SPACED, steps))
+        count = SPACED_FOR_TOL if record.tol else SPACED
+        return record if record.when is not None else record._replace(when=space_steps(count, steps))
     when = read_steps(record)
     return Controls(when=space_steps(when, steps) if isinstance(when, int) else when)
 

@@ -108,7 +108,7 @@ def list_options(function: Callable[..., object]) -> list[str]:
         parameters.remove("options")
         parameters += list_options(inner)
     batch = ["batch"] if "work" in parameters else []
-    return list(dict.fromkeys([*OF_ALL_RUNS, *parameters, *batch, "metrics", "exact_bits"]))
+    return list(dict.fromkeys([*OF_ALL_RUNS, *parameters, *batch, "metrics", "exact_bits", "tol"]))
 
 
 def place_quantizer(

@@ -31,6 +31,7 @@ class Setting(NamedTuple):
     key_streams: tuple[np.random.Generator, ...] = ()  # the workers' and the server's; without them first keys are 0
     computing: np.ndarray | None = None  # Part III with speeds: the seconds of every node in every step
     update: tuple = ()  # Part IV: eta, lambda, and which coordinates are penalised
+    has_l1: bool = False  # Part IV: the penalty is the problem's, and so a part of its loss
     may_be_silent: bool = False  # a class with a server; see `downlink`
     # What `assumptions` needs to know about the method:
     relies_on_constants: bool = False  # Part I: step sizes and ranges follow from L, mu and D
@@ -64,6 +65,7 @@ class Outcome(NamedTuple):
     thinned: int = 0
     assumes_gradient: bool = False  # no gradient was counted
     false_costs: FalseCosts = FalseCosts()
+    converged: bool | None = None  # whether ``tol`` was met
 
     def read(self, quantity: str) -> np.ndarray:
         """A column of the measurements."""

@@ -101,7 +101,7 @@ def apply_work(setting: Setting, work: object, speeds: object) -> Setting:
 def check_work(name: str, seen: NodeBatches, outcome: Outcome) -> np.ndarray:
     """Refuse gradients that the batches do not pay for. Returns where a node has rested, shape (steps, nodes)."""
     gradients = outcome.tabulate("gradients")
-    batches = seen.batches
+    batches = seen.batches[: len(gradients)]
     if batches.any() and not gradients.any():
         raise ValueError(f"work: {name} took no gradient, so it used no batch; call dqlab.problems.worker_gradient")
     if (gradients > 1).any():
