@@ -20,8 +20,8 @@ builders:
 
 members:
   dqlab.algorithms.AveragedRun: [gap, gaps]
-  dqlab.algorithms.Peer: [message, receive, done, model, converged]
-  dqlab.algorithms.Server: [reply, done, model, converged]
+  dqlab.algorithms.Peer: [message, receive, done, model, converged, proved]
+  dqlab.algorithms.Server: [reply, done, model, converged, proved]
   dqlab.algorithms.Run:
     [model, plot, save, open, contraction_factor, steps, recorded, bits, bits_total, messages, rounds, gradients, samples, epochs]
   dqlab.bits.Message: [to_bytes, from_bytes]

@@ -46,6 +46,7 @@ def admm_adaptive(
     local_steps: int | None = None, local_stepsize: float | None = None, relaxation: float | None = None,
     increment: float | None = None, participants: int | None = None, penalty: float = 0.0, batch: int | str = FULL,
     x0: np.ndarray | None = None, seed: int = 0, record: object = "loss", link: Link | None = None,
+    accuracy: float | None = None, tol: float | None = None,
 ) -> Run:  # fmt: skip
     """`ADMM` with about one bit per coordinate and round. It needs no constants, no tuning and no scaled columns.
 
@@ -67,7 +68,15 @@ def admm_adaptive(
         R > 0, signs per coordinate, worker and round. More than 1 saves few rounds, and less takes more gradients.
     steps : int, optional
         The number of rounds; nothing is sent once the run has its verdict. Without it, the run ends with its
-        verdict, when a budget is spent, or after 1,000 rounds.
+        verdict, when a budget is spent, or after 1,000 rounds. With `accuracy` or `tol` it is only a limit.
+    accuracy : float in (0, 1], optional
+        End as soon as |x - x*| <= accuracy |x_0 - x*| is proved, which usually takes far fewer bits than the verdict.
+        The problem must be strongly convex and know its `mu`. The proof trusts that number, and a `mu` far below the
+        true curvature costs further rounds.
+    tol : float in (0, 1], optional
+        End as soon as |grad f(x)| <= tol |grad f(x_0)| is proved; with an l1 penalty these are the shortest
+        subgradients. It needs no `mu`, but depends on the columns' units, and does not show that a minimiser exists.
+        The gradient at the start costs a round and about 5 bits per weight. Given both options, the run proves both.
     stepsize : float or "adaptive"
         A number selects the fixed form (see Notes), and is its 1 / rho. In `dqlab.run`, ``"theory"`` is sqrt(2) times
         the default of `ADMM`, and `dqlab.compare` tunes multiples of that with ``multiplier``.
@@ -87,14 +96,16 @@ def admm_adaptive(
     Returns
     -------
     Run
-        With `converged`; in the fixed form that is None, and `stepsize` is 1 / rho. `ranges`, `inputs` and `outside`
-        are empty.
+        With `converged`, and with `proved` if `accuracy` or `tol` is given. Where rounding rules out their proof, a run
+        goes on to its usual verdict, and may be `converged` without being `proved`. In the fixed form both are None, and
+        `stepsize` is 1 / rho. `ranges`, `inputs` and `outside` are empty.
 
     Raises
     ------
     TypeError, ValueError
         For arguments of the wrong kind or range, and if a default of the gradient steps needs an unknown constant.
-        Without gradient steps, also for a problem without the workers' values, and for a gradient that is random.
+        Without gradient steps, also for a problem without the workers' values, and for a gradient that is random. For
+        `accuracy` without a positive `mu`, and for `accuracy` or `tol` in the fixed form.
 
     Warns
     -----
@@ -121,6 +132,9 @@ def admm_adaptive(
     >>> run = dq.algorithms.admm_adaptive(mean)
     >>> run.converged, run.steps < 60, bool(run.distance[-1] < 1e-8)
     (True, True, True)
+    >>> short = dq.algorithms.admm_adaptive(mean, accuracy=1e-3)
+    >>> short.proved, short.steps < run.steps, bool(short.distance[-1] <= 1e-3 * short.distance[0])
+    (True, True, True)
     """
     columns = read_columns(problem)
     problem, controls = open_l1(problem, penalty, read_record(record))
@@ -130,11 +144,17 @@ def admm_adaptive(
     fixed = None if is_word(stepsize, ADAPTIVE) else stepsize, local_steps, local_stepsize, increment
     if all(option is None for option in fixed) and not has_batch(seen):
         l1 = controls.objective.l1 if controls.objective else 0.0
-        options = check_options(x0.size, count, participants, rate, relaxation, l1, seed)
+        options = check_options(x0.size, count, participants, rate, relaxation, l1, seed, accuracy, tol)
         require_values(problem)
+        ends_early = steps is None or options.wants_proof
         controls = drop_later_marks(controls, length) if steps is None else controls
         setting = prepare_own_code(seen, length, x0, seed, controls, link)
-        return simulate(admm_adaptive.label, setting, options, steps is None, columns)
+        return simulate(admm_adaptive.label, setting, options, ends_early, columns)
+    if accuracy is not None or tol is not None:
+        raise ValueError(
+            f"{'tol' if accuracy is None else 'accuracy'}: the fixed form cannot prove it; leave out "
+            f"{', '.join(SELECT_FIXED[:-1])} and {SELECT_FIXED[-1]}, which select that form"
+        )
     code = FixedSigns(
         *choose_solver(seen, *fixed),
         relaxation=FIXED_RELAXATION if relaxation is None else check_fraction(relaxation, "relaxation"),

@@ -23,11 +23,11 @@ from ._springs.handshake import (
     list_terms,
     refuse_message,
     remove_handshake,
-    unpack_messages,
+    write_facts,
     write_handshake,
 )
 from ._springs.links import Links
-from ._springs.options import MOST_ROUNDS, check_options
+from ._springs.options import MOST_ROUNDS, check_options, read_mu
 from ._springs.party import Party
 from ._springs.worker import Worker
 
@@ -60,11 +60,14 @@ class Peer(Party):
         The most rounds.
     rate, relaxation, participants, penalty, x0, seed
         As for `admm_adaptive`.
+    accuracy, tol : float, optional
+        End as soon as this is `proved`, as for `admm_adaptive`. For `accuracy`, every peer's own loss must be strongly
+        convex; its `mu` is sent with the first message.
 
     Raises
     ------
     TypeError, ValueError
-        For arguments of the wrong kind or range.
+        For arguments of the wrong kind or range, and for `accuracy` without a positive `mu`.
 
     Examples
     --------
@@ -89,7 +92,7 @@ class Peer(Party):
         self, problem: Problem, *, rank: int, workers: int, server: bool = False,
         columns: Iterable[object] | None = None, weights: ArrayLike | None = None, steps: int = MOST_ROUNDS,
         rate: float = 1.0, relaxation: float | None = None, participants: int | None = None, penalty: ArrayLike = 0.0,
-        x0: np.ndarray | None = None, seed: int = 0,
+        x0: np.ndarray | None = None, seed: int = 0, accuracy: float | None = None, tol: float | None = None,
     ) -> None:  # fmt: skip
         names = read_columns(problem)
         if isinstance(problem, WithL1):
@@ -104,7 +107,7 @@ class Peer(Party):
             raise ValueError(f"rank: expected a number from 0 to {workers - 1} for {workers} workers, got {rank}")
         if not isinstance(server, bool | np.bool_):
             raise TypeError(f"server: expected True or False, got {type(server).__name__}")
-        options = check_options(x0.size, workers, participants, rate, relaxation, penalty, seed)
+        options = check_options(x0.size, workers, participants, rate, relaxation, penalty, seed, accuracy, tol)
         factors = _normalise_weights(weights, workers)
         self._columns = check_columns(columns, x0.size) or names
         self._coordinator = None if server else Coordinator(x0, options)
@@ -112,6 +115,9 @@ class Peer(Party):
         self._worker = Worker(problem, Loss(None, float(factors[rank]), x0.size), self._rank, self._links)
         given = None if weights is None else np.asarray(weights, float).tolist()  # their mean may round differently
         self._terms = list_terms(x0, options, self._steps, bool(server), self._columns, given)
+        facts = {"mu": float(factors[rank]) * read_mu(problem, options)}
+        self._handshake = write_handshake(self._rank, self._terms)
+        self._handshake += write_facts({name: facts[name] for name in self._fact_names})
         self._bits: np.ndarray | None = None  # of this round's message
 
     def message(self) -> bytes:
@@ -122,7 +128,7 @@ class Peer(Party):
         ValueError
             If the loss is not finite at the start, or its gradient is random; and once the peer is `done`.
         """
-        handshake = write_handshake(self._rank, self._terms) if self._links.round == 0 else b""
+        handshake = self._handshake if self._links.round == 0 else b""
         return handshake + np.packbits(self._write_bits()).tobytes()
 
     def receive(self, messages: bytes | Iterable[bytes]) -> None:
@@ -148,7 +154,7 @@ class Peer(Party):
             checked = check_messages(messages, links.options.workers)
             if checked[self._rank] != self.message():
                 refuse_message("messages", f"rank {self._rank}", "is not what this peer has sent in this round")
-            self._coordinator.reply(unpack_messages(checked, self._terms, links.round, links.senders))
+            self._coordinate(self._coordinator, checked, self._terms)
         self._bits = None
         self._warn_if_failed()
 

@@ -16,7 +16,6 @@ from ._springs.handshake import (
     check_messages,
     list_terms,
     read_terms,
-    unpack_messages,
     write_handshake,
 )
 from ._springs.options import MOST_ROUNDS, check_options
@@ -41,7 +40,7 @@ class Server(Party):
         are compared with each other in any case.
     penalty : float, or array of shape (dim,)
         The peers' l1 penalty. For a problem that was made with ``l1=``, it is ``problem.l1``.
-    steps, rate, relaxation, participants, x0, seed
+    steps, rate, relaxation, participants, x0, seed, accuracy, tol
         As for `Peer`, and the same as the peers'.
 
     Raises
@@ -71,12 +70,12 @@ class Server(Party):
     def __init__(
         self, dim: int, workers: int, *, columns: Iterable[object] | None = None, steps: int = MOST_ROUNDS,
         rate: float = 1.0, relaxation: float | None = None, participants: int | None = None, penalty: ArrayLike = 0.0,
-        x0: np.ndarray | None = None, seed: int = 0,
+        x0: np.ndarray | None = None, seed: int = 0, accuracy: float | None = None, tol: float | None = None,
     ) -> None:  # fmt: skip
         dim = int(_checks.integer(dim, "dim", 1))
         workers = _checks.integer(workers, "workers", 1)
         start = np.zeros(dim) if x0 is None else _checks.vector(x0, "x0", dim).astype(np.float64)
-        options = check_options(dim, workers, participants, rate, relaxation, penalty, seed)
+        options = check_options(dim, workers, participants, rate, relaxation, penalty, seed, accuracy, tol)
         self._steps = _checks.integer(steps, "steps", 1)
         self._columns = check_columns(columns, dim)
         self._terms = list_terms(start, options, self._steps, True, self._columns, None)
@@ -107,6 +106,6 @@ class Server(Party):
             first = read_terms(checked[0])
             terms = terms._replace(weights=first.weights, columns=terms.columns if self._columns else first.columns)
             handshake = write_handshake(SERVER, terms)
-        broadcast = self._coordinator.reply(unpack_messages(checked, terms, links.round, links.senders))
+        broadcast = self._coordinate(self._coordinator, checked, terms)
         self._warn_if_failed()
         return handshake + np.packbits(broadcast).tobytes()

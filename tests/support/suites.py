@@ -7,6 +7,7 @@ from pathlib import Path, PurePath
 SUITES = {
     "core": [
         "algorithms/test_peers.py",
+        "algorithms/test_proof.py",
         "algorithms/test_springs.py",
         "algorithms/test_verdict.py",
         "book/test_stored_outputs.py",

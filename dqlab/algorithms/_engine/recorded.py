@@ -25,7 +25,8 @@ from .run_files import choose_file, find_file
 from .worker_tables import join_tables, split_tables
 
 FORMAT = 4  # 2 added the ledger; 3 its samples, and metrics; 4 tables without idle workers
-UNSAVED = ("converged", "_finding", "_legend", "_false_costs")  # not among the fields of a file
+VERDICT = ("converged", "proved")
+UNSAVED = (*VERDICT, "_finding", "_legend", "_false_costs")  # not among the fields of a file
 AGAINST = {"bits": "bits sent"} | {
     name: name for name in ("steps", "seconds", "rounds", "gradients", "samples", "epochs")
 }
@@ -219,7 +220,7 @@ class Recorded:
             {"finding": self._finding.text, "finding_kind": self._finding.kind} if self._finding else {}
         )
         found |= {"legend": self._legend} if self._legend else {}
-        found |= {"converged": converged} if (converged := vars(self).get("converged")) is not None else {}
+        found |= {name: vars(self)[name] for name in VERDICT if vars(self).get(name) is not None}
         found |= {"chosen": dict(self.chosen)} if self.chosen else {}
         head = json.dumps({"format": FORMAT, "class": type(self).__name__, "fields": plain, **found})
         path = choose_file(path)
@@ -255,8 +256,7 @@ class Recorded:
             head["fields"]["_finding"] = restore_finding(head["finding"], head.get("finding_kind"))
         if head.get("legend"):
             head["fields"]["_legend"] = head["legend"]
-        if "converged" in head:
-            head["fields"]["converged"] = head["converged"]
+        head["fields"] |= {name: head[name] for name in VERDICT if name in head}
         run = kinds[head["class"]](**head["fields"], **join_tables(arrays))
         if "chosen" in head:
             vars(run)["chosen"] = head["chosen"]

@@ -71,6 +71,8 @@ class Run(Recorded):
         ``run.metrics[name]`` has the values of a function in the option ``metrics`` at the recorded steps.
     converged : bool or None
         Whether the run has met the option ``tol`` of `dqlab.run`, or `admm_adaptive` its own test; None without either.
+    proved : bool or None
+        Whether `admm_adaptive` has proved its `accuracy` or `tol`; None without these options.
     """
 
     name: str
@@ -92,6 +94,7 @@ class Run(Recorded):
     recorded_steps: np.ndarray | None = field(default=None, kw_only=True)
     metrics: np.ndarray | None = field(default=None, kw_only=True)
     converged: bool | None = field(default=None, kw_only=True)
+    proved: bool | None = field(default=None, kw_only=True)
     _finding: Finding | None = field(default=None, kw_only=True)  # see `assumptions`
     _false_costs: FalseCosts = field(default=FalseCosts(), kw_only=True)
 

@@ -6,15 +6,16 @@ and sends the signs of its *correction* W (z - x). The server adds the springs a
 Newton's step. What the signs miss stays in the forces, so the next round makes up for it.
 
 `links` has what both ends of a link know, `worker` writes a worker's messages, and `coordinator` is the server. Its
-broadcast may carry `commands`, which choose among four kinds of round:
+broadcast may carry `commands`, which choose among five kinds of round:
 
 - an *opening* sends rough curvatures (`curvature`, `openings`, `pivots`), from which the springs start;
 - a *correction* is the ordinary round (`signs`, `forces`, `learning`, `lasso`);
 - a *check* sends the change of the loss, and on request the true gradient (`reports`, `descent`). A rise is undone;
-- a *survey* sends true curvatures along the rows of a common basis (`survey`).
+- a *survey* sends true curvatures along the rows of a common basis (`survey`);
+- a *proof* sends how far each force is from the true gradient (`proof`). Only `accuracy` and `tol` call for it.
 
 **The springs decide only when to look, never the verdict.** Small corrections cannot tell a solution from a spring that
-is too stiff. The verdict (`endings`) comes from checks and surveys alone: in `audit` and `rays`, or in `wide_audit`.
+is too stiff. The verdict (`endings`) comes from the true losses alone: in `proof`, `audit` and `rays`, or `wide_audit`.
 
 **All parties hold the same state, bit for bit,** and peers without a server each run the server's code. So all code but
 `worker` and `curvature` uses only +, -, *, / and square roots in a fixed order, which IEEE 754 defines exactly (`exact`):

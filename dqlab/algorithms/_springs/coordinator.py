@@ -17,8 +17,9 @@ from .forces import find_steps, sum_forces
 from .links import Correction, Links, Phase, Report
 from .openings import Opening, pool_openings, read_opening, write_opening
 from .options import MOST_ROUNDS, Options
+from .proof import FIRST_PRECISION, Proof
 from .rays import FarCheck
-from .reports import Check
+from .reports import Bound, Check
 from .signs import write_correction
 from .springs import apply_blocks
 from .symbols import list_gaps, write_list
@@ -27,7 +28,7 @@ from .wide_audit import WideAudit
 MOST_SURVEYED = 1024  # weights. A survey costs two gradients per weight, and a few bits per pair of weights
 # Corrections of this size, beside the model and the forces, call for an audit.
 TOLERANCE = 1e-9
-WIDE_TOLERANCE = 2e-14
+WIDE_TOLERANCE = 2e-14  # also while a proof may still come, which is much cheaper
 SINGLE_TOLERANCE = 1e-5
 PATIENCE = 40  # bits per coordinate between two checks; easy problems are solved before the first
 PROGRESS = 4.0  # between two checks; if the corrections shrink by less, Newton's steps are cheaper
@@ -40,9 +41,10 @@ MOST_SETBACKS = 3  # audits after which the springs try again; before the last, 
 class Coordinator:
     """`reply` takes a round's messages, or raises and changes nothing."""
 
-    def __init__(self, x0: np.ndarray, options: Options) -> None:
+    def __init__(self, x0: np.ndarray, options: Options, mu: float = 0.0) -> None:
         self.links = Links(x0, options, np.arange(options.workers))
         self.descent = Descent(self.links)
+        self.proof = Proof(self.descent, mu)
         self.audit: Audit | WideAudit | FarCheck | None = None
         self.penalties = self.links.fold(options.penalties * options.workers)  # for the sum of the workers' losses
         coverage = min(self.links.up.signs / self.links.shape[1], 1.0)
@@ -75,11 +77,16 @@ class Coordinator:
             body = self.answer_openings(cast(list[Opening], [*reports.values()]))
         elif links.phase is Phase.CHECK:
             self.answer_checks(cast(list[Check], [*reports.values()]))
+        elif links.phase is Phase.PROOF:
+            self.answer_bounds(cast(list[Bound], [*reports.values()]))
         else:
             cast(Audit, self.audit).hear_survey(cast(list[list[np.ndarray]], [*reports.values()]))
         if self.audit is not None and self.audit.ending is not None:
             self.end_audit(self.audit.ending)
         self.secure_model()
+        is_ordinary = links.phase is Phase.CORRECTION and not links.commands
+        if is_ordinary and links.options.wants_proof and self.proof.is_promising():
+            links.issue(Action.PROVE)
         key = links.derive_message_key("commands")
         return write_commands(links.end_round(), body, key)
 
@@ -100,6 +107,8 @@ class Coordinator:
         links.follow_body(read_opening(body, links.dim, links.has_matrix_opening)[0], np.empty(0, np.int64))
         if isinstance(self.audit, Audit | WideAudit):
             self.audit.hear_opening()
+        elif self.proof.needs_start:
+            links.issue(Action.CHECK, FIRST_PRECISION)
         return body
 
     def answer_corrections(self, corrections: dict[int, Correction]) -> np.ndarray:
@@ -129,7 +138,7 @@ class Coordinator:
             self.benchmark = error
         self.age += 1
         self.shortest = min(self.shortest, error)
-        tolerance = WIDE_TOLERANCE if self.is_wide else TOLERANCE
+        tolerance = WIDE_TOLERANCE if self.is_wide or links.options.wants_proof else TOLERANCE
         if links.is_single:
             tolerance = SINGLE_TOLERANCE
         size = measure_length(apply_blocks(links.units.duals[0], links.folded))
@@ -138,14 +147,42 @@ class Coordinator:
         if self.is_settled or self.age >= self.patience or not error < ALARM * self.shortest:
             links.issue(Action.CHECK, 0)
 
+    def answer_bounds(self, bounds: Sequence[Bound]) -> None:
+        if self.proof.holds_by_bounds(bounds):
+            self.finish_proved()
+        else:
+            self.links.issue(Action.RESUME)
+
+    def finish_proved(self) -> None:
+        self.audit = None
+        self.links.issue(Action.FINISH, Outcome.PROVED, [])
+
     def answer_checks(self, checks: Sequence[Check]) -> None:
         if self.audit is not None:
+            has_gradients = self.links.precision > 0
             self.audit.hear_checks(checks)
+            is_kept = any(command.action is Action.KEEP for command in self.links.commands)
+            if has_gradients and is_kept and self.proof.holds_by_check():
+                self.finish_proved()
+        elif self.proof.needs_start:
+            self.descent.judge(checks)
+            self.answer_start()
         elif self.links.shelved is not None:
             self.descent.begin_again(checks)
             self.begin_audit(Audit(self.descent, may_give_way=False))
         else:
             self.end_period(self.descent.judge(checks))
+
+    def answer_start(self) -> None:
+        links = self.links
+        if not self.proof.note_start():
+            links.issue(Action.CHECK, 2 * links.precision)
+        elif self.proof.holds_by_check():
+            self.finish_proved()
+        else:
+            self.descent.magnitude = 0.0  # the loss at the start says nothing about the last residuals
+            links.issue(Action.RELEASE)
+            links.issue(Action.RESTART)
 
     def end_period(self, is_kept: bool) -> None:
         links = self.links

@@ -35,6 +35,13 @@ class Descent:
         """The mean force. After a check that asked for gradients, this is the true gradient."""
         return self.links.unfold(sum_forces(self.links.ties.forces)) / self.links.options.workers
 
+    def measure_slopes(self) -> np.ndarray:
+        """The size of each entry of the shortest subgradient, by `gradient`. Below 0, the penalty has that much to spare."""
+        penalties = self.links.options.penalties
+        model = self.links.model
+        slopes: np.ndarray = np.abs(self.gradient + penalties * np.sign(model)) - penalties * (model == 0)
+        return slopes
+
     def measure_rise(self, checks: Sequence[Check]) -> float:
         growth = measure_penalty(self.links.options.penalties, self.links.best, self.links.trial)
         return math.fsum(check.rise / len(checks) for check in checks) + growth

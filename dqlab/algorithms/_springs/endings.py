@@ -11,16 +11,21 @@ ADVICE = "check that the loss has a minimum and that the gradient belongs to it,
 
 
 class Outcome(enum.IntEnum):
-    CONVERGED = 0
+    CONVERGED = 0  # by an audit
     GROWING = 1  # the loss falls along a ray, as far as float64 can follow it
     HIDDEN = 2  # by rounding
     STALLED = 3
     TOO_COARSE = 4  # single precision, in a model that is too large for a survey
+    PROVED = 5  # `accuracy` and `tol` hold
 
 
 class Ending(NamedTuple):
     outcome: Outcome
     weights: tuple[int, ...]  # those that grow, or that rounding hides
+
+    @property
+    def is_converged(self) -> bool:
+        return self.outcome in (Outcome.CONVERGED, Outcome.PROVED)
 
 
 STALLED = Ending(Outcome.STALLED, ())
@@ -34,6 +39,7 @@ def describe_ending(ending: Ending | None, rounds: int, columns: Sequence[str]) 
     verb = "grows" if len(ending.weights) == 1 else "grow"
     texts = {
         Outcome.CONVERGED: None,
+        Outcome.PROVED: None,
         Outcome.GROWING: (
             f"problem: the run has not converged, because the loss keeps falling as {names} {verb} without limit, as "
             "with separated classes or a group without events; add a ridge"

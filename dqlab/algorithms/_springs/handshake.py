@@ -1,9 +1,13 @@
-"""What each party puts before its first message, so that parties who would fit different models refuse each other."""
+"""What each party puts before its first message, so that parties who would fit different models refuse each other.
+
+It has digests of the `Terms`, on which all must agree. A peer's handshake goes on with its *facts*: numbers about its own
+loss that the server needs, such as mu. The terms determine which facts there are.
+"""
 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple, NoReturn
 
 import numpy as np
@@ -30,7 +34,10 @@ class Terms(NamedTuple):
 PARTS = (
     ("version of dqlab", f"install dqlab {__version__} everywhere"),
     ("dimension", "give all the same columns"),
-    ("options or x0", "give all the same steps, rate, relaxation, participants, l1 penalty, x0 and seed"),
+    (
+        "options or x0",
+        "give all the same steps, rate, relaxation, participants, l1 penalty, x0, seed, accuracy and tol",
+    ),
     ("use of a server", "give server=True to every peer if there is a Server, and to none otherwise"),
     ("columns", "give all the same names in the same order, or give names to none"),
     ("weights", "give all the same list of weights"),
@@ -57,6 +64,24 @@ def list_terms(
 
 def write_handshake(sender: int | str, terms: Terms) -> bytes:
     return digest(sender) + b"".join(terms)
+
+
+def write_facts(facts: Mapping[str, float]) -> bytes:
+    content = np.array([*facts.values()], ">f8").tobytes()
+    return content + digest(content) if facts else b""
+
+
+def read_facts(messages: list[bytes], names: Sequence[str]) -> dict[str, list[float]]:
+    """Each fact of all peers, from first messages that `unpack_messages` has accepted."""
+    table = np.array([np.frombuffer(message, ">f8", len(names), LENGTH) for message in messages])
+    return dict(zip(names, table.T.tolist(), strict=True))
+
+
+def remove_facts(body: bytes, names: Sequence[str], rank: int) -> bytes:
+    end = 8 * len(names)
+    if body[end : end + DIGEST] != digest(body[:end]):
+        refuse_message("messages", f"rank {rank}", "is too short, or was altered")
+    return body[end + DIGEST :]
 
 
 def read_terms(message: bytes) -> Terms:
@@ -107,9 +132,13 @@ def check_messages(messages: object, workers: int) -> list[bytes]:
     return checked
 
 
-def unpack_messages(messages: list[bytes], terms: Terms, number: int, senders: np.ndarray) -> list[np.ndarray]:
-    """The bits of each sender in round `number`."""
+def unpack_messages(
+    messages: list[bytes], terms: Terms, names: Sequence[str], number: int, senders: np.ndarray
+) -> list[np.ndarray]:
+    """The bits of each sender in round `number`. `names` are those of the facts."""
     bodies = [remove_handshake(message, rank, terms, number, "messages") for rank, message in enumerate(messages)]
+    if number == 0 and names:
+        bodies = [remove_facts(body, names, rank) for rank, body in enumerate(bodies)]
     for rank in set(range(len(bodies))).difference(senders.tolist()):
         if bodies[rank]:
             refuse_message("messages", f"rank {rank}", "is not empty, although it does not take part in this round")

@@ -18,7 +18,7 @@ from .forces import Ties, absorb_corrections, decode_steps, follow_model
 from .learning import Gains
 from .openings import Opening, fill_curvatures, read_opening
 from .options import Options
-from .reports import Check, Probes, read_check, read_survey
+from .reports import BOUND_DIGEST, Bound, Check, Probes, read_bound, read_check, read_survey
 from .signs import Code, read_correction
 from .springs import choose_shape, create_springs, fold
 from .symbols import add_gaps, check_end, find_exponent, list_gaps, read_list, round_vector
@@ -48,6 +48,7 @@ class Phase(enum.Enum):
     CORRECTION = enum.auto()
     CHECK = enum.auto()
     SURVEY = enum.auto()
+    PROOF = enum.auto()
     DONE = enum.auto()
 
 
@@ -59,7 +60,7 @@ class Correction(NamedTuple):
     complains: bool
 
 
-Report = Opening | Correction | Check | list[np.ndarray]
+Report = Opening | Correction | Check | Bound | list[np.ndarray]
 
 
 class Broadcast(NamedTuple):
@@ -165,6 +166,10 @@ class Links:
         elif self.phase is Phase.CHECK:
             report, used = read_check(bits, self.dim * (self.precision > 0))
             if report.digest != self.digest_link(rank):
+                raise ValueError("it belongs to another model")
+        elif self.phase is Phase.PROOF:
+            report, used = read_bound(bits)
+            if report.digest != self.digest_link(rank) % 2**BOUND_DIGEST:
                 raise ValueError("it belongs to another model")
         else:
             assert self.probes is not None
@@ -277,6 +282,16 @@ class Links:
         self.trial = self.add_step(self.model, *step) if step else self.model.copy()
         self.precision = precision.item()
         self.phase = Phase.CHECK
+
+    def prove(self) -> None:
+        """Ask how far each worker's gradient at the model is from its force."""
+        self.trial = self.model.copy()
+        self.phase = Phase.PROOF
+
+    def release(self) -> None:
+        """Forget the gradients at the start. The first springs are too soft for a step along all of them at once."""
+        self.ties.forces.fill(0.0)
+        self.best_forces.fill(0.0)
 
     def add_step(self, point: np.ndarray, exponent: np.ndarray, levels: np.ndarray, zeros: np.ndarray) -> np.ndarray:
         end: np.ndarray = point + np.ldexp(1 / self.roots, exponent.item()) * levels

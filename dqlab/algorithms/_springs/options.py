@@ -8,6 +8,8 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from ..._support import _checks
+from ...problems.constants import find_convexity
+from ...protocols import Problem
 from ...streams import check_seed
 from .._engine.options.parameters import check_fraction, check_participants
 from ..baselines.participation import limit_participants
@@ -24,7 +26,13 @@ class Options(NamedTuple):
     rate: float
     relaxation: float | None
     seed: int
+    accuracy: float | None
+    tol: float | None
     penalties: np.ndarray  # the l1 penalty of each weight
+
+    @property
+    def wants_proof(self) -> bool:
+        return self.accuracy is not None or self.tol is not None
 
 
 def check_options(
@@ -35,6 +43,8 @@ def check_options(
     relaxation: float | None,
     penalty: ArrayLike,
     seed: int,
+    accuracy: float | None,
+    tol: float | None,
 ) -> Options:
     participants = check_participants(participants, "participants")
     limit_participants(participants, workers)
@@ -47,7 +57,24 @@ def check_options(
         float(rate),
         None if relaxation is None else float(check_fraction(relaxation, "relaxation")),
         int(seed),
+        None if accuracy is None else float(check_fraction(accuracy, "accuracy")),
+        None if tol is None else float(check_fraction(tol, "tol")),
         check_penalties(penalty, dim),
+    )
+
+
+def read_mu(problem: Problem, options: Options) -> float:
+    """The constant of strong convexity that `accuracy` needs; 0 without that option."""
+    if options.accuracy is None:
+        return 0.0
+    mu = float(getattr(problem, "mu", None) or 0.0)
+    convexity = find_convexity(problem)
+    if convexity == "strongly convex":
+        return mu
+    cause = f"is only known to be {convexity!r}" if mu > 0 else "has no mu > 0"
+    raise ValueError(
+        f"accuracy: the proof needs a strongly convex loss, but the problem {cause}; add a ridge on every weight, an "
+        "intercept too, and give mu= to from_functions. Or give tol=, which bounds the gradient and needs no mu"
     )
 
 

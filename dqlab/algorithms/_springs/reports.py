@@ -1,4 +1,4 @@
-"""The workers' messages of a check and of a survey."""
+"""The workers' messages of a check, a proof and a survey."""
 
 from __future__ import annotations
 
@@ -7,10 +7,12 @@ from typing import NamedTuple
 
 import numpy as np
 
-from .symbols import read_list, write_list
+from .symbols import parse_number, read_list, spell_number, to_bits, to_text, write_list
 
 HEAD = np.dtype([("rise", ">f8"), ("digest", ">u4")])
 MOST_EXPONENT = 480
+DROPPED = 47  # of a float64's bits. A bound keeps the next 16: the exponent, and 5 bits after the leading one
+BOUND_DIGEST = 24  # bits
 PRECISION = 6  # bits per entry of a gradient or a step, beside those that cancel between columns
 
 
@@ -41,6 +43,31 @@ def read_check(bits: np.ndarray, count: int) -> tuple[Check, int]:
     if excess.size != count * (rise < math.inf):
         raise ValueError("its gradient has the wrong length")
     return Check(rise, digest, int(exponents[0]), int(exponents[1]), excess), at
+
+
+class Bound(NamedTuple):
+    """A worker's part of a proof."""
+
+    length: float  # of its gradient minus its force, or more
+    digest: int  # the last `BOUND_DIGEST` bits of that of the link
+
+
+def write_bound(bound: Bound) -> np.ndarray:
+    """The length is rounded up. Positive floats have the order of their bits."""
+    pattern = int(np.float64(bound.length if bound.length < math.inf else math.inf).view(np.int64))
+    level = -(-pattern >> DROPPED)
+    seal = bound.digest % 2**BOUND_DIGEST ^ level  # so that a flipped bit cannot shorten the length
+    return to_bits(spell_number(level, 63 - DROPPED) + spell_number(seal, BOUND_DIGEST))
+
+
+def read_bound(bits: np.ndarray) -> tuple[Bound, int]:
+    text = to_text(bits)
+    level, at = parse_number(63 - DROPPED, text, 0)
+    digest, at = parse_number(BOUND_DIGEST, text, at)
+    length = float(np.int64(level << DROPPED).view(np.float64))
+    if math.isnan(length):
+        raise ValueError("a number in it is invalid")
+    return Bound(length, digest ^ level), at
 
 
 class Probes(NamedTuple):

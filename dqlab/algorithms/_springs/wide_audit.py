@@ -55,9 +55,7 @@ class WideAudit:
 
     def is_stationary(self) -> bool:
         links = self.links
-        penalties = links.options.penalties
-        slopes = np.abs(self.descent.gradient + penalties * np.sign(links.model))
-        excess = np.maximum(slopes - penalties * (links.model == 0) + self.descent.errors, 0.0) / links.roots
+        excess = np.maximum(self.descent.measure_slopes() + self.descent.errors, 0.0) / links.roots
         residual = self.descent.measure_residual()
         size = measure_length(links.model * links.roots) + residual
         size += TARGET * measure_length(links.start * links.roots)  # in case the minimiser is 0
