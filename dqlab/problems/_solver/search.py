@@ -8,20 +8,29 @@ from __future__ import annotations
 
 import itertools
 import math
+from typing import NamedTuple
 
 import numpy as np
 
 from .losses import SQUARES, Matrix, Regression
-from .systems import NoMinimiser, Solve, factorise, sum_squares
+from .systems import NoMinimiser, Solve, factorise, is_factored, sum_squares
 
 # Relative changes of the weights and the scores in one step.
-ROUGH = 1e-3  # enough to choose the support, and to use the same Hessian again
-FINE = 1e-11
+ROUGH = 1e-3  # enough to choose the support
+FINE = 1e-14
 STALLED = 1e-5  # what rounding may leave along nearly parallel columns
+LEVEL = 1e-11  # the slopes at such a stall, relative to their bounds
+DRIFT = 0.1  # of a score; the Hessian has then changed by at most a tenth, and its factor still serves
 MOST_STEPS = 100  # on one support; while classes separate, the scores grow by about 1 per step
 HALVINGS = 8  # of a step, before the length is taken that is known to descend
 FIRST_ENTERING = 10  # weights; after these the support at most doubles
 NOISE = 1e-14  # of a slope or of the objective, relative to its terms
+
+
+class Factor(NamedTuple):
+    solve: Solve
+    support: np.ndarray
+    scores: np.ndarray
 
 
 class Search:
@@ -34,6 +43,7 @@ class Search:
         self.scores = np.zeros(regression.y.size)
         # Bounds on the slopes at the start, by which later ones are judged.
         self.sizes = np.sqrt(sum_squares(regression.A, regression.weights) * regression.weights.sum())
+        self.factor: Factor | None = None
 
     def minimise(self, allowed: np.ndarray) -> None:
         """Move the weights with these indices to their minimum."""
@@ -87,25 +97,32 @@ class Search:
         loss, A, y, weights, ridge = self.regression
         columns = A if support.size == A.shape[1] else A[:, support]
         signs = self.signs[support]
-        solve: Solve | None = None
         previous = math.inf
         for _ in range(MOST_STEPS):
             x = self.x[support]
             g = columns.T @ (weights * loss.slope(self.scores, y)) + ridge[support] * x + self.l1[support] * signs
-            if solve is None or (loss is not SQUARES and previous > ROUGH):
-                solve = factorise(columns, weights * loss.curvature(self.scores, y), ridge[support])
-            step = -solve(g)
+            step = -self.invert_hessian(columns, support)(g)
             is_blocked = (x == 0) & (signs * step < 0)
             if is_blocked.any():
                 return is_blocked
             change = self.move(columns, support, step)
             is_leaving = (self.x[support] == 0) & (signs != 0)
-            is_level = np.all(np.abs(g) <= FINE * (self.sizes[support] + ridge[support] * np.abs(x)))
+            is_level = np.all(np.abs(g) <= LEVEL * (self.sizes[support] + ridge[support] * np.abs(x)))
             has_stalled = is_level and previous / 2 <= change <= STALLED
             if is_leaving.any() or change <= tolerance or has_stalled:
                 return is_leaving
             previous = change
         raise NoMinimiser
+
+    def invert_hessian(self, columns: Matrix, support: np.ndarray) -> Solve:
+        """A factor costs many gradients, so the last one serves for as long as it can."""
+        loss, _, y, weights, ridge = self.regression
+        if self.factor and is_factored(columns) and np.array_equal(self.factor.support, support):
+            if loss is SQUARES or np.abs(self.scores - self.factor.scores).max() <= DRIFT:
+                return self.factor.solve
+        solve = factorise(columns, weights * loss.curvature(self.scores, y), ridge[support])
+        self.factor = Factor(solve, support, self.scores)
+        return solve
 
     def move(self, columns: Matrix, support: np.ndarray, step: np.ndarray) -> float:
         """Go along the step as far as the objective falls, and return the relative size of the whole step."""
