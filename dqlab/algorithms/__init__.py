@@ -16,7 +16,7 @@ Files
 - On an oracle: ``subgradients``, ``mirror``.
 - On a graph: ``quantimed``, ``consensus``, ``choco``, ``asynchronous``.
 - Sparse models: ``adagrad``.
-- Local problems in place of gradients: ``admm``, ``adaptive_admm``, and ``peers`` for real processes.
+- Local problems in place of gradients: ``admm``, also between real processes.
 - Other papers' methods: ``compressed``, ``baselines``.
 - Names and prescribed parameters: ``names``, ``paper_methods``, ``stepsizes``, ``defaults``, ``ranges``, ``schedules``.
 
@@ -32,8 +32,10 @@ from ._engine.sparse_run import SparseRun
 from ._engine.traits import Traits
 from .adagrad import cmd_adagrad, prox_gd, rda_adagrad
 from .adaptive import dq_adaptive, ef21_adaptive
-from .adaptive_admm import admm_adaptive
 from .admm import ADMM
+from .admm.one_bit import admm_adaptive
+from .admm.peers import Peer
+from .admm.server import Server
 from .any_momentum import dq_fixed_momentum, dq_tmm, fixed_momentum, tmm
 from .asynchronous import async_dsgd, event_clock
 from .baselines.adiana import ADIANA
@@ -55,11 +57,9 @@ from .mirror import mirror_descent
 from .mirror_maps import mirror_exponent
 from .momentum import agd, dq_agd, dq_hb, hb
 from .names import METHODS, prescribe
-from .peers import Peer
 from .quantimed import dsgd, q_dsgd, quantimed_dsgd
 from .ranges import own_norm_ranges, own_norm_workers_ranges
 from .schedules import at_horizons, convex_schedule, critical_epsilon, nonconvex_schedule
-from .server import Server
 from .subgradients import psgd
 from .workers import ef21_workers, nq_gd_workers
 

@@ -23,7 +23,6 @@ from dqlab import problems as dqp
 from dqlab import quantizers as dqq
 from dqlab._jit._generic import Verb, plain
 from dqlab.algorithms import adaptive
-from dqlab.algorithms._admm import fixed_signs
 from dqlab.algorithms._engine import execution, parameter_server
 from dqlab.algorithms._engine.invoke import call_box
 from dqlab.algorithms._engine.ledger import SERVER
@@ -33,6 +32,7 @@ from dqlab.algorithms._engine.transport import channels
 from dqlab.algorithms._engine.transport import operations as links
 from dqlab.algorithms._engine.transport.audit import unwrap
 from dqlab.algorithms._engine.transport.keys import take_key
+from dqlab.algorithms.admm._fixed import fixed_signs
 from dqlab.algorithms.asynchronous import AsynchronousDSGD
 from tests.support.examples import CASES, quantizer
 from tests.support.sampling import sample_cases

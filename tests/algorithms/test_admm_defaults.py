@@ -12,7 +12,7 @@ from sklearn.linear_model import Lasso
 
 import dqlab as dq
 from dqlab.algorithms import admm_adaptive
-from dqlab.algorithms._admm import lbfgs, local_problems
+from dqlab.algorithms.admm._local import lbfgs, local_problems
 from dqlab.experiments._total_bits import tuning
 
 pytestmark = pytest.mark.filterwarnings("error")

@@ -8,7 +8,7 @@ import pytest
 import dqlab as dq
 from dqlab._jit._generic import plain
 from dqlab.algorithms import adaptive
-from dqlab.algorithms._admm import first_scales, fixed_signs
+from dqlab.algorithms.admm._fixed import first_scales, fixed_signs
 
 DIM = 5
 

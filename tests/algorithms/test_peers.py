@@ -15,7 +15,7 @@ from sklearn.linear_model import Lasso
 
 import dqlab as dq
 from dqlab.algorithms import Peer, Server
-from dqlab.algorithms._springs import handshake
+from dqlab.algorithms.admm._parties import handshake
 from tests.conftest import ROOT
 from tests.support import zoo
 

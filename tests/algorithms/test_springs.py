@@ -12,7 +12,7 @@ from sklearn.linear_model import Lasso
 
 import dqlab as dq
 from dqlab.algorithms import admm_adaptive
-from dqlab.algorithms._springs import exact, lasso, signs, springs, symbols
+from dqlab.algorithms.admm._links import exact, lasso, signs, springs, symbols
 from dqlab.experiments._total_bits import tuning
 from tests.support import zoo
 

@@ -16,7 +16,7 @@ from ...algorithms._engine.options.completion import choose_quantizer, list_keyw
 from ...algorithms._engine.options.function_runs import is_shipped, list_options
 from ...algorithms._engine.options.preparation import FULL, is_word
 from ...algorithms._engine.traits import Traits, read_traits
-from ...algorithms.adaptive_admm import ADAPTIVE, SELECT_FIXED
+from ...algorithms.admm.one_bit import ADAPTIVE, SELECT_FIXED
 from ...algorithms.hypotheses import list_violations
 from ...algorithms.names import THEORY, find_method, is_theory, name_theorem, prescribe
 from ...protocols import Problem
