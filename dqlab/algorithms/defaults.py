@@ -60,6 +60,16 @@ def halve_gradient_step(constants: Constants, given: Given) -> float:
     return margin / (2 * bound_smoothness(constants, given))
 
 
+def step_without_mu(constants: Constants, given: Given) -> float | None:
+    """1 / L, for gradient descent on a problem that has no mu > 0 for the paper's 2 / (L + mu)."""
+    if (getattr(constants.problem, "mu", None) or 0.0) > 0:
+        return None
+    try:
+        return 1 / constants.L
+    except (ValueError, ZeroDivisionError):  # `gd` says which constants it lacks
+        return None
+
+
 def damp_stepsize(constants: Constants, given: Given) -> float:
     """`halve_gradient_step`, reduced for the quantizer and for local steps."""
     return halve_gradient_step(constants, given) / (measure_coarseness(constants) * (given.get("local_steps") or 1))

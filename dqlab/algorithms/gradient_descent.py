@@ -17,7 +17,7 @@ from ._engine.options.parameters import check_schedule, refuse_zero_step
 from ._engine.run import algorithm, curvatures, describe_low_rate, start
 from ._engine.traits import Traits
 from .coordinate_ranges import execute_by_coordinate, needs_coordinate_ranges
-from .defaults import BITS, bound_distance, rescue_ranges
+from .defaults import BITS, bound_distance, rescue_ranges, step_without_mu
 from .ranges import contraction, dq_gd_ranges, ef_gd_ranges, gd_path, nq_gd_ranges, own_norm_ranges
 
 
@@ -91,7 +91,11 @@ class EFGD(NamedTuple):
         return x - self.stepsize * q, q - u
 
 
-@algorithm("GD", GradientDescent, Traits(setting="one worker", quantizer="none", takes_schedule=True))
+@algorithm(
+    "GD",
+    GradientDescent,
+    Traits(setting="one worker", quantizer="none", takes_schedule=True, defaults={"stepsize": step_without_mu}),
+)
 def gd(problem, *, steps=200, x0=None, stepsize=None, seed=0, record="loss", link=None):
     """Gradient descent, unquantized: equation (8) of Lin et al.
 
@@ -104,7 +108,7 @@ def gd(problem, *, steps=200, x0=None, stepsize=None, seed=0, record="loss", lin
     x0 : array, shape (n,), optional
         Starting point; 0 unless given.
     stepsize : float or array of shape (steps,), optional
-        eta; 2 / (L + mu), equation (20), unless given.
+        eta; 2 / (L + mu), equation (20), unless given. Without mu > 0, `dqlab.run` chooses 1 / L.
     seed : int
         Ignored: the algorithm is deterministic.
     record : {"loss", "iterates", "slope"} or a tuple of them

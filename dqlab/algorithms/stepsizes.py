@@ -15,6 +15,7 @@ from .._support.deferred import read_signature
 from ..protocols import Problem
 from ..quantizers import encode
 from ._engine.options.parameters import CHECKS, is_left_out
+from ._engine.run import refuse_flat_regression
 from ._engine.transport.exact import DOUBLE, check_exact_bits
 from .constants import Constants, Quantizers
 from .gradient_descent import gd
@@ -100,9 +101,10 @@ def explain_no_theorem(method: Callable[..., object], name: str) -> ValueError:
     return ValueError(f"{name}: the library has no theorem that prescribes one for {given_name(method)}; {remedy}")
 
 
-def require_strong_convexity(method: tuple[object, ...], mu: float, names: str) -> None:
+def require_strong_convexity(method: tuple[object, ...], problem: Problem, mu: float, names: str) -> None:
     """Refuse a problem that a theorem for strongly convex functions does not cover; `names` depend on that theorem."""
     if not mu > 0:
+        refuse_flat_regression(problem, f"the theorem of {given_name(type(method))}", f"give numbers for {names}")
         raise ValueError(
             f"problem: the theorem of {given_name(type(method))} needs strongly convex functions; add an l2 penalty, "
             f"declare mu > 0, or give numbers for {names}"

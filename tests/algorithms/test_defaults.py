@@ -6,6 +6,7 @@ PowerSGD's step size got its factor for the rank after it had failed on the tabl
 
 import functools
 import pickle
+import warnings
 from typing import NamedTuple
 
 import numpy as np
@@ -172,6 +173,48 @@ def test_a_method_of_each_paper_needs_only_its_name_and_the_workers_smoothness(n
     assert run.bits_up[-1] < 8 * known.dim * run.messages[-1]
 
 
+@pytest.mark.parametrize("options", [{"ridge": 0.02, "intercept": True}, {"intercept": True}, {}])
+def test_gd_steps_by_one_over_L_without_mu_and_says_so(options):
+    problem = Logistic(X, Y, workers=4, **options)
+    with warnings.catch_warnings(action="error", category=UserWarning):
+        exact, quantized = dq.run("GD", problem), dq.run("WorkerDQGD", problem, bits=2)
+    assert exact.stepsize == pytest.approx(1 / problem.L) and f"stepsize={exact.stepsize:.3g}" in repr(exact)
+    assert max(measure_gap(exact, problem), measure_gap(quantized, problem)) < 1e-3
+    assert not dq.run("GD", PROBLEM, steps=1).chosen
+
+
+@pytest.mark.parametrize("name", ["DQ-GD", "AGD", "DQ-HB", "dq_momentum", "ADMM", "ProxSkip", "LoCoDL", "ADIANA"])
+def test_a_method_that_needs_mu_names_the_cause(name):
+    for problem, cause in [
+        (Logistic(X, Y, ridge=0.02, intercept=True, workers=4), "the intercept has no penalty"),
+        (Logistic(X, Y, workers=4), "a logistic regression without a ridge"),
+        (LeastSquares(np.c_[X, X[:, 0]], X[:, 1] ** 2, workers=4), "dependent columns"),
+    ]:
+        with pytest.raises(ValueError, match=f"needs mu > 0, but {cause}"):
+            dq.run(name, problem, **({} if name == "AGD" else {"bits": 4}))
+
+
+@pytest.mark.parametrize("name", ["GD", "WorkerDQGD", "SimQ+", "DSGD", "QCMD"])
+def test_a_run_of_the_default_length_says_if_it_ends_far_from_the_minimum(name, tmp_path):
+    raw = Logistic(np.c_[X, 1e4 * X[:, 2] ** 2], Y, ridge=0.05, l1=0.01 * (name == "QCMD"), workers=4)
+    least = dq.problems.value(raw, raw.minimiser)
+    with pytest.warns(UserWarning, match=f"far from the minimum {least:.4g}; .* standardise") as caught:
+        run = dq.run(name, raw)
+    assert f"the loss is {run.loss[-1]:.4g}" in str(caught[-1].message)
+    assert "far from the minimum" in repr(dq.algorithms.Run.open(run.save(tmp_path / "run")))
+    with warnings.catch_warnings(action="error", category=UserWarning):
+        dq.run(name, raw, steps=200)
+        dq.run(name, PROBLEM)
+
+
+def test_a_run_that_nears_a_minimum_of_zero_is_silent_and_one_that_misses_tol_is_not():
+    problem = LeastSquares(X, X @ np.arange(6.0))
+    with warnings.catch_warnings(action="error", category=UserWarning):
+        assert dq.run("GD", problem, stepsize=0.05 / problem.L).loss[-1] > 1e-9
+    with pytest.warns(UserWarning, match="default of 10,000 steps the gradient is above tol"):
+        dq.run("GD", problem, stepsize=1e-6 / problem.L, tol=1e-3, record=100)
+
+
 def test_a_users_method_declares_its_quantizer_and_keeps_its_own_words():
     class Descent(NamedTuple):
         stepsize: float
@@ -190,7 +233,7 @@ def test_a_users_method_declares_its_quantizer_and_keeps_its_own_words():
         dq.run(Descent, alone, bits=4, stepsize=0.1)
     dq.method(Descent, compiled=False, traits=Traits(quantizer="unbiased", defaults={"stepsize": "theory"}))
     assert dq.run(Descent, alone, bits=4).final == pytest.approx(dq.run("SGD", alone, bits=4).final)
-    assert not dq.run(Descent, alone, lr=0.0).final.any()
+    assert not dq.run(Descent, alone, lr=0.0, steps=5).final.any()
 
 
 @pytest.mark.parametrize(

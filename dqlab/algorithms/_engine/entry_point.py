@@ -24,8 +24,10 @@ from ...quantizers.verbs import encode
 from ..hypotheses import warn_of_violations
 from ..names import find_method, resolve_method
 from ..penalties import require_proximal
+from .assumptions import report_finding
 from .budget import Budget, check_budget
 from .decentralised_run import DecentralisedRun
+from .histories import PROBLEM
 from .limits import check_steps
 from .method import first, step
 from .metrics import check_metrics
@@ -39,6 +41,7 @@ from .options.per_step import count_scheduled, split_schedule
 from .options.preparation import draw_start
 from .options.required import require_options
 from .run import Run, bind_quantizers, check_dimension
+from .shortfall import find_shortfall
 from .traits import read_traits
 from .transport.exact import DOUBLE, check_exact_bits
 
@@ -195,8 +198,8 @@ def run(
     Warns
     -----
     UserWarning
-        Where vectors left the quantizer's domain and were clipped, and where ``"theory"`` is used outside the
-        hypotheses of its theorem.
+        Where vectors left the quantizer's domain and were clipped, where ``"theory"`` is used outside the hypotheses of
+        its theorem, and where a run of the default length misses ``tol`` or ends far from a known minimum.
 
     Examples
     --------
@@ -219,9 +222,10 @@ def run(
     if not isinstance(problem, np.ndarray):
         check_dimension(problem)
     chosen: Any = find_method(method) if isinstance(method, str) else method
+    has_default_length = steps is None and budget_bits is None and not read_traits(chosen).chooses_length
     if steps is not None:
         steps = check_steps(steps)
-    elif budget_bits is None and not read_traits(chosen).chooses_length:
+    elif has_default_length:
         has_tol = options.get("tol") is not None and "tol" not in getattr(chosen, "_fields", ())
         steps = MOST_STEPS_FOR_TOL if has_tol else USUAL_STEPS
     budget = check_budget(budget_bits, steps)
@@ -253,6 +257,10 @@ def run(
         raise TypeError(f"method: expected an instance of a class with @dqlab.method, or a function, got {chosen!r}")
     if most != steps and finished.steps == most:
         warn_of_short_schedule(finished, budget)
+    is_own_function = inspect.isfunction(chosen) and not is_shipped(chosen)  # it may minimise anything
+    if has_default_length and not is_own_function and finished._finding is None:
+        vars(finished)["_finding"] = find_shortfall(finished, vars(finished).get(PROBLEM, problem), options.get("x0"))
+        report_finding(finished._finding)
     if call.chosen:
         vars(finished)["chosen"] = call.chosen
     return finished

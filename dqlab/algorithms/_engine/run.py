@@ -13,6 +13,7 @@ from ..._support._guesses.calls import Call, explain_errors, refuse_kind
 from ..._support.deferred import read_signature
 from ...problems import gradient, query, sample_gradient, sample_gradients, value, worker_gradient
 from ...problems.neural.modules import choose_start
+from ...problems.origin import read_origin
 from ...problems.regularised import WithL1
 from ...protocols import Problem, Quantizer
 from ...protocols.findings import Finding
@@ -236,6 +237,7 @@ def curvatures(problem, argument=None):
     """(L, mu), from which a theorem computes the default of `argument`; None if no argument can replace them."""
     L, mu = (getattr(problem, name, np.nan) for name in ("L", "mu"))
     if not 0 < mu <= L < np.inf:
+        refuse_flat_regression(problem, "this method", f"give {argument}=" if argument else "")
         needs = f"needs 0 < mu <= L < infinity, got mu = {mu} and L = {L}"
         if argument is None:
             raise ValueError(f"problem: this method {needs}; give the problem its L and mu")
@@ -243,6 +245,21 @@ def curvatures(problem, argument=None):
             f"problem: the default of {argument} {needs}; give {argument}= instead, or give the problem its L and mu"
         )
     return L, mu
+
+
+def refuse_flat_regression(problem: Problem, subject: str, remedy: str) -> None:
+    """Call it if mu > 0 is needed and missing. A regression on a table takes no mu, so its error names the cause."""
+    origin = read_origin(problem)
+    if origin is None:
+        return
+    if origin.is_sum:
+        cause = "dependent columns, in all rows or in one worker's, make mu 0; give a ridge"
+    elif origin.intercept:
+        cause = "the intercept has no penalty, which makes mu 0; give a ridge and a column of ones in its place"
+    else:
+        cause = "a logistic regression without a ridge has mu = 0; give a ridge"
+    others = "or choose a method that needs no mu, such as 'GD', 'WorkerDQGD' or 'one-bit ADMM'"
+    raise ValueError(", ".join(filter(None, [f"problem: {subject} needs mu > 0, but {cause}", remedy, others])))
 
 
 def checked_ranges(ranges, shape):

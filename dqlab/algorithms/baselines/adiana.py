@@ -83,7 +83,7 @@ class ADIANA(NamedTuple):
 
         declared = constants.mu if constants.convexity == "strongly convex" else 0.0
         if is_theory(self.mu) or is_theory(self.stepsize):
-            require_strong_convexity(self, declared, "stepsize and mu")
+            require_strong_convexity(self, constants.problem, declared, "stepsize and mu")
         mu = declared if is_theory(self.mu) else self.mu
         memory = 1 / (1 + constants.omega) if is_theory(self.memory) else self.memory
         chance = None if is_theory(self.chance) else self.chance

@@ -89,7 +89,7 @@ class ProxSkip(NamedTuple):
         """The chance and the step size that ``"theory"`` stands for."""
         from ...theory.compressed import proxskip
 
-        require_strong_convexity(self, constants.mu_min, "stepsize and chance")
+        require_strong_convexity(self, constants.problem, constants.mu_min, "stepsize and chance")
         rate = proxskip(constants.local_L_max, constants.mu_min)
         chance = rate.chance if is_theory(self.chance) else self.chance
         if not is_theory(self.stepsize):
@@ -275,7 +275,7 @@ class LoCoDL(NamedTuple):
         chosen: Prescribed = {"relaxation": relaxation, "memory": memory, "ridge": ridge}
         if not is_theory(self.stepsize) and not is_theory(self.chance):
             return chosen
-        require_strong_convexity(self, constants.mu_min, "stepsize and chance")
+        require_strong_convexity(self, constants.problem, constants.mu_min, "stepsize and chance")
         if relaxation > largest or memory > safe_memory or not 0 < ridge < constants.mu_min:
             raise ValueError(
                 f"stepsize: LoCoDL's theorem needs relaxation <= {largest:.4g}, memory <= {safe_memory:.4g} and "

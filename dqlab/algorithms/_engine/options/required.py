@@ -10,7 +10,7 @@ from ....clock import Deadline
 from ....problems import gradient
 from ....problems._parts.minimiser import read_minimiser
 from ....problems.one_worker import is_held_by_one
-from ..run import refuse_oracle
+from ..run import refuse_flat_regression, refuse_oracle
 from ..traits import read_traits
 from .arguments import Options
 from .function_runs import QUANTIZER, Function, check_options
@@ -58,10 +58,12 @@ def require_constants(function: Function, title: str, problem: Any, options: Opt
     unset = [name for name in unset if options.get(name) is None]
     if not unset or len(unset + missing) == 1:
         return
+    given = " and ".join(f"{name}=" for name in unset)
+    refuse_flat_regression(problem, title, f"give {given}")
     needs_distance = "ranges" in unset and options.get("D") is None and not read_minimiser(problem).size
     raise ValueError(
         f"{', '.join(missing + unset)}: {title} needs these; the defaults require 0 < mu <= L < infinity, got "
-        f"mu = {mu} and L = {L}. So give {' and '.join(f'{name}=' for name in unset)}, or give the problem its L and "
+        f"mu = {mu} and L = {L}. So give {given}, or give the problem its L and "
         f"mu{' and the run D=, a bound on |x0 - x*|' if needs_distance else ''}. A quantized method that needs no "
         "constants is dq.run('dq_adaptive', problem, stepsize=0.01)"
     )

@@ -8,6 +8,7 @@ from typing import cast
 
 from ....problems.minibatches import Minibatches
 from ....protocols import Problem
+from ..._engine.run import refuse_flat_regression
 from ..._engine.transport.exact import DOUBLE
 from ...constants import Constants
 from ...stepsizes import is_theory
@@ -42,6 +43,7 @@ def choose_parameters(constants: Constants, given: Mapping[str, object], factor:
         raise ValueError(f"{error}; or {remedy}") from None
     mu = constants.mu_min
     if not mu > 0 and missing != ["local_stepsize"]:
+        refuse_flat_regression(constants.problem, "the theorem of ADMM", remedy)
         raise ValueError(
             f"problem: the defaults of ADMM need every worker's function to be strongly convex; add an l2 penalty, "
             f"declare mu > 0, or {remedy}"
