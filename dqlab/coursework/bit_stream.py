@@ -10,6 +10,7 @@ import numpy as np
 
 from .._support import _checks
 from ..bits import DecodeError, Message, check_message, concatenate, message_to_int
+from .frames import attach_frames
 
 
 class Reader:
@@ -140,7 +141,7 @@ def _apart(work):
         raise AssertionError("send ended the process in which it ran") from ChildProcessError()
     done, result = pickle.loads(data)
     if not done:
-        raise AssertionError(f"send failed: {result}") from ChildProcessError(result)
+        raise AssertionError(f"send failed: {result}") from result
     return result
 
 
@@ -150,7 +151,7 @@ def _answer(work, write_end):
         try:
             data = pickle.dumps((True, work()))
         except Exception as error:
-            data = pickle.dumps((False, f"{type(error).__name__}: {error}"))
+            data = pickle.dumps((False, attach_frames(ChildProcessError(f"{type(error).__name__}: {error}"), error)))
         with os.fdopen(write_end, "wb") as pipe:
             pipe.write(data)
     finally:

@@ -12,6 +12,7 @@ import numpy as np
 
 from .bit_stream import _apart
 from .checks import _watch_calls
+from .frames import attach_frames
 from .lazy_imports import resolve_reachable
 
 FORBIDDEN = ("dqlab.bits", "dqlab.compression", "dqlab.quantizers", "dqlab.theory", "scipy.cluster", "sklearn.cluster")
@@ -126,7 +127,7 @@ def _run_encoder(encode: Callable[..., Any], sent: Sequence[Any], receiver: int)
         with _restore_variables(encode), _forbid_calls(interrupt=is_forked):
             message = encode(*copy.deepcopy(sent))
     except Exception as error:
-        return RuntimeError(_describe(error))  # the exception itself may not survive pickling
+        return attach_frames(RuntimeError(_describe(error)), error)  # the exception itself may not survive pickling
     if not isinstance(message, (bytes, bytearray)):
         return f"the encoder should return bytes, not {type(message).__name__}"
     return memoryview(message).tobytes()  # a subclass of bytes could carry attributes

@@ -5,7 +5,6 @@ import html
 import re
 import sys
 import textwrap
-import traceback
 from contextlib import suppress
 from unittest import mock
 
@@ -14,6 +13,7 @@ from otter.test_files import ExceptionTestFile
 
 from .._support.deferred import resolve_global
 from . import lazy_imports, missing_answers
+from .frames import list_frames
 
 _OTTER_PREFIX = "❌ Test case failed\n"
 _NO_VALUE = re.compile(r"(\w+) has no value: ")
@@ -77,11 +77,18 @@ class Notebook(otter.Notebook):
 
 def _explain(error: Exception, names: dict[str, object]) -> str:
     """Say why a test failed. `names` are the notebook's variables."""
-    own_frames = [(frame, line) for frame, line in traceback.walk_tb(error.__traceback__) if frame.f_globals is names]
+    frames = list_frames(error)
+    # The simulator and the codecs' checks report a student's exception as the cause of an AssertionError.
+    of_cause = list_frames(error.__cause__) if isinstance(error, AssertionError) and error.__cause__ else []
+    own_frames = [frame for frame in frames + of_cause if frame.namespace == id(names)]
     raised = f"{type(error).__name__}: {error}"
+    verdict = getattr(error, "mismatch", str(error))
     if own_frames:
-        last = traceback.StackSummary.extract(iter(own_frames))[-1]
-        return f"{last.name} raised {raised}\n  at line {last.lineno} of its cell: {last.line}"
+        last = own_frames[-1]
+        location = f"at line {last.number} of its cell: {last.line}"
+        if isinstance(error, AssertionError) and frames[-1].namespace != id(names):
+            return f"{verdict}\n  in {last.function}, {location}"
+        return f"{last.function} raised {raised}\n  {location}"
     if not isinstance(error, AssertionError):
         return (
             f"The test could not use your answer; check its arguments, and the type and shape of its result.\n{raised}"
@@ -91,4 +98,4 @@ def _explain(error: Exception, names: dict[str, object]) -> str:
         if name in names:
             return f"{name} is None: does the function that computes it lack a return?"
         return f"{name} is not defined: run the cell that defines it, and correct the error if it shows one"
-    return getattr(error, "mismatch", str(error))
+    return verdict
