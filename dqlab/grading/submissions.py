@@ -31,6 +31,7 @@ class _Submission(NamedTuple):
     match: Match = Match.DECLARED
     has_rival: bool = False
     overlaps: tuple = ()
+    team_folder: str = ""
 
 
 class Submission(_Submission):
@@ -41,6 +42,7 @@ class Submission(_Submission):
     ``group`` has the ids of the other submitters; ``split`` is true if it came together with other students' notebooks.
     ``match`` says how well a platform's class list confirms the student, and ``has_rival`` that another notebook may be the newest.
     A student whose submission shares a member with another has no notebook here, and ``overlaps`` says which they are.
+    ``team_folder`` names a Moodle folder that no class list explains: it may be a group's, whose notebook names any member.
     """
 
     __slots__ = ()
@@ -179,7 +181,8 @@ def _submission(person, roster, assignment, typed):
     ambiguity = groups.check_members(work.origin)
     person, partners = groups.choose_submitter(person, work, roster)
     student, numbers, flags = _identify(person, work, roster)
-    student, match, doubts = accounts.confirm(roster, person, work, student, _find_certain(person, work, roster))
+    certain = _find_certain(person, work, roster)
+    student, match, doubts = accounts.confirm(roster, person, work, student, certain)
     flags += doubts + ambiguity
     if ambiguity:
         match = Match.DOUBTFUL
@@ -195,7 +198,9 @@ def _submission(person, roster, assignment, typed):
     found = Submission(student, work.file.path, data, work.reason, tuple(flags), assignments, numbers, beside)
     origins = {one.file.path: one.origin for one in person.works if one.origin}
     group = tuple(partner for partner in partners if partner != student)
-    found = found._replace(has_rival=bool(rivals))
+    is_explained = certain or partners or person.split_from or people.guessed(roster, person.name)
+    team_folder = "" if is_explained or work.reason else groups.name_moodle_folder(work.origin)
+    found = found._replace(has_rival=bool(rivals), team_folder=team_folder)
     return found._replace(origins=origins, terms=work.terms, group=group, split=bool(person.split_from), match=match)
 
 

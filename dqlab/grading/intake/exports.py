@@ -231,18 +231,22 @@ def gradescope(data: bytes) -> dict[str, Origin]:
             moment = re.search(r"^  :created_at: ['\"]?(.*)", rest, re.MULTILINE)
             stamp = moment[1] if moment else ""
             folder = name.rstrip().rstrip(":").strip("'\"")
-            found[folder] = _join_submitters(submitters).at(stamp[:19], dates.parse_iso(stamp))
-            if found[folder].order:
-                earlier = found[folder]._replace(order=_LONG_AGO, stamp="", times=())
-                replaced |= dict.fromkeys(_list_replaced(rest), earlier)
+            active = _join_submitters(submitters).at(stamp[:19], dates.parse_iso(stamp))
+            if active.order:
+                # The folders of inactive attempts remain if an export is unpacked over an older one.
+                inactive = active._replace(order=_LONG_AGO, stamp="", times=())
+                replaced |= {f"submission_{number}": inactive for number in _read_history(rest, "id")}
+                times = [dates.parse_iso(text) or 0.0 for text in _read_history(rest, "created_at")]
+                active = active._replace(is_reactivated=any(time > active.order for time in times))
+            found[folder] = active
     return replaced | found
 
 
-def _list_replaced(entry: str) -> list[str]:
-    """The folders of an entry's earlier attempts, which remain if an export is unpacked over an older one."""
+def _read_history(entry: str, field: str) -> list[str]:
+    """One field of each of an entry's inactive attempts."""
     history = entry.partition("\n  :history:")[2]
     attempts = re.split(r"\n  :", history, maxsplit=1)[0]
-    return [f"submission_{number}" for number in re.findall(r"^  [- ] :id: (\d+)$", attempts, re.MULTILINE)]
+    return re.findall(rf"^  [- ] :{field}: ['\"]?(.*)", attempts, re.MULTILINE)
 
 
 def _join_submitters(submitters: list[dict[str, Any]]) -> Origin:

@@ -37,6 +37,11 @@ def add_moodle_members(origins: dict[str, Origin], roster: people.Roster) -> dic
     return {path: add_members(origin) for path, origin in origins.items()}
 
 
+def name_moodle_folder(origin: Origin | None) -> str:
+    """The name and number that a folder has in every export of Moodle; "" for other platforms."""
+    return "_".join(origin.key[1:]) if origin and origin.key[0] == "moodle" else ""
+
+
 def _clean_name(group: str) -> str:
     """A group's name without what Moodle changes in the name of a folder, where "&" may arrive as "amp;"."""
     text = unicodedata.normalize("NFC", group).replace("amp;", "").replace("_", " ")

@@ -11,6 +11,7 @@ from .prefixes import count_common_prefix
 
 AGAIN = {"copy", "corrected", "final", "fixed", "last", "late", "neu", "new", "newest", "resubmission", "resubmitted"}
 AGAIN |= {"revised", "update", "updated", "version"}
+ONE_EXPORT = "keep only the export that you downloaded last"
 
 
 class Work(NamedTuple):
@@ -218,10 +219,13 @@ def check_order(chosen: Work, works: Sequence[Work], assignment: str | None = No
     list of str
     """
     rank = _rank(chosen, assignment)
+    works = [work for work in works if not work.assignments or {assignment, *chosen.assignments} & {*work.assignments}]
+    # After a reactivation, the attempts' times no longer say which export is the newer one.
+    active = {_stamp(work): work.file.path for work in sorted(works, key=lambda work: work.wanted) if _stamp(work)}
+    if len(active) > 1 and any(work.origin and work.origin.is_reactivated for work in works):
+        attempts = " and ".join(sorted(active.values()))
+        return [f"an attempt was reactivated, and the exports disagree on the active one: {attempts}; {ONE_EXPORT}"]
     others = [work for work in works if work.wanted and work is not chosen and not _is_copy(work, chosen)]
-    others = [
-        work for work in others if not work.assignments or {assignment, *chosen.assignments} & {*work.assignments}
-    ]
     flags = []
     for work in others:
         if _rank(work, assignment)[:3] == rank[:3]:

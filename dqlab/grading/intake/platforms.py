@@ -65,6 +65,8 @@ class Origin(NamedTuple):
     """All submitters, if it is a group's work."""
     weak: bool = False
     """Whether ordinary file names match the pattern, too."""
+    is_reactivated: bool = False
+    """Whether Gradescope lists a later attempt than this one, which the student has made the active one again."""
 
     def at(self, stamp: str, *readings: float | None) -> "Origin":
         """This origin with the time of its attempt."""

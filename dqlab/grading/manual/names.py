@@ -53,7 +53,8 @@ class Known:
             return "it names no student"
         if owners := self.find_owners(student):
             return f"{student!r} is an id of {' and '.join(owners)}: name the student as grades.csv does"
-        return roster.check_id(student) or f"there is no submission of {student!r}"
+        remedy = "name the student as grades.csv does, or delete the line"
+        return roster.check_id(student) or f"there is no submission of {student!r}: {remedy}"
 
     def _match(self, name: str) -> str:
         alike = self._alike.get(_loosen(name), [])
