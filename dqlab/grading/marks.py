@@ -1,5 +1,6 @@
 """Points from the results of the tests. The autograder says how many each test is worth, not the run."""
 
+import math
 from typing import NamedTuple
 
 from .authorship.unanswered import confirm_questions
@@ -12,7 +13,7 @@ from .reporting import second_tries
 class Mark(NamedTuple):
     """A student's points in one question; ``points`` is None until it is marked by hand.
 
-    ``unanswered`` is true where a manual question has 0 because it has no answer, and no marker has said otherwise.
+    ``unanswered`` is true where a question has 0 because it has no answer, and no marker has said otherwise.
     ``earlier`` has the points and the comment that a marker gave for another answer, while the question waits again;
     ``by_tests`` is then what the tests give now. ``conflict`` has the markers' opinions while they disagree.
     ``answer`` and ``seen`` name the present answer and the markers' rows for it; a marking page saves both with a mark.
@@ -36,6 +37,11 @@ class Mark(NamedTuple):
     second_try: second_tries.SecondTry | None = None
     changed: tuple[str, ...] = ()
 
+    @property
+    def is_left_out(self) -> bool:
+        """Whether there is no answer, and no marker has anything to add."""
+        return self.unanswered and self.points == 0 and not self.comment
+
     def explain_tries(self) -> str:
         """What the student should know about second tries, or ""."""
         copy = second_tries.explain_copy(self.question, self.changed) if self.changed else ""
@@ -49,7 +55,7 @@ class Grade(NamedTuple):
     ``partner_of`` is the member under whom the student's group is filed, if that is another. ``personal`` then has the
     questions, and "adjustment", in which a line for this student alone overrides the group's.
     ``unfinished`` says why the grader gave up, if questions wait for that reason. ``is_held`` while a marker's faulty line
-    may concern the student, or their group is in doubt. ``has_run`` is false if no notebook was run. ``is_withheld`` if the guard took the tests' points.
+    may concern the student, or their group or notebook is in doubt. ``has_run`` is false if no notebook was run. ``is_withheld`` if the guard took the tests' points.
     """
 
     student: str
@@ -66,10 +72,12 @@ class Grade(NamedTuple):
     has_run: bool = True
     is_withheld: bool = False
     personal: tuple[str, ...] = ()
+    full_marks: float = math.inf
 
-    def compute_final(self, full_marks: float) -> float:
+    @property
+    def final(self) -> float:
         """The points that go into the gradebook: the total, capped and adjusted."""
-        return _tidy(adjustments.apply(self.adjustments, self.total, full_marks))
+        return _tidy(adjustments.apply(self.adjustments, self.total, self.full_marks))
 
     @property
     def is_missing(self) -> bool:
@@ -98,8 +106,11 @@ class Grade(NamedTuple):
 
     @property
     def pending(self):
-        """Questions that wait to be marked by hand, and the markers' lines that wait for a correction."""
-        questions = [mark.question for mark in self.marks if mark.points is None]
+        """What the student waits for: marks by hand that can change the final points, and corrections."""
+        unmarked = [mark for mark in self.marks if mark.points is None]
+        highest = self.total + sum(mark.possible for mark in unmarked)
+        can_change = adjustments.apply(self.adjustments, highest, self.full_marks) != self.final
+        questions = [mark.question for mark in unmarked if can_change]
         undecided = [one.kind for one in self.adjustments if one.amount is None]
         return questions + undecided or ["correction"] * self.is_held
 
@@ -134,6 +145,7 @@ def grade(autograder, submission, result=None):
     listed = second_tries.list_entries(repeated, {mark.question: mark.changed for mark in marks if mark.changed})
     listed += (("unfinished", unfinished),) if unfinished else ()
     graded = Grade(submission.student, submission.source, marks, reason, flags, notes, listed)
+    graded = graded._replace(full_marks=autograder.full_marks)
     has_run = not result.get("failed")
     return graded._replace(unfinished=unfinished, has_run=has_run, is_withheld=has_run and bool(reason))
 

@@ -72,3 +72,22 @@ def test_a_master_says_what_is_optional(tmp_path, change, heading, full_marks):
     assignments.write(assignments.products(masters.read(path)), tmp_path)
     assert heading in (tmp_path / "book" / "coursework" / "tiny.ipynb").read_text("utf8")
     assert autograder.load("tiny", tmp_path).full_marks == full_marks
+
+
+@pytest.mark.parametrize(
+    "full_marks, line, cell, waits_for",
+    [
+        (3, "", "100", ""),
+        (4, "", "", "q2"),
+        (4, "ada,adjustment,1,Found an error", "100", ""),
+        (3, "ada,late,-50%,Two days", "50", ""),
+        (3, "ada,late,much,Two days", "", "late"),
+        (3, "ada,q1,none,Copied", "", "q1 q2"),
+        (3, "ada,q1,2,Only partly", "", "q2"),
+    ],
+)
+def test_a_student_waits_only_while_the_mark_can_change(room, full_marks, line, cell, waits_for):
+    room.mark("ada,q2,4,", line)
+    row = room.grade(full_marks=full_marks)
+    assert (row["gradebook"], row["to_be_marked"]) == (cell, waits_for)
+    assert ("feedback on 1 submission." in row["summary"]) == bool(cell)

@@ -1,5 +1,6 @@
 """A mark by hand belongs to the group and the answer, whichever member hands in."""
 
+import csv
 import re
 import shutil
 import zipfile
@@ -140,6 +141,86 @@ def test_without_a_roster_the_group_keeps_the_id_that_its_first_notebook_had(tmp
     room.mark("grace,q2,,", "grace,q2,3,")
     room.hand_in_on_gradescope("ada")
     assert {one.student: one.total for one in room.grade_list()} == {"12": 6, "grace": 6}
+
+
+@pytest.mark.parametrize("roster", ["", "student_id\nanna\narvid\ncy\nbo\n"], ids=["no list", "no groups"])
+@pytest.mark.parametrize("is_of_0_17", [False, True])
+def test_a_moodle_group_keeps_its_marks_without_a_list_of_its_members(tmp_path, monkeypatch, roster, is_of_0_17):
+    room = GroupClassroom(tmp_path, monkeypatch, TINY)
+    room.roster.write_text(roster)
+    room.roster = room.roster if roster else None
+    room.hand_in("anna")
+    room.grade_list()
+    room.mark("anna,q2,,", "anna,q2,3,A gap")
+    if is_of_0_17:
+        (room.out / submitters.FOLDERS).unlink()
+    else:  # a run without the group
+        shutil.rmtree(room.folder / "in")
+        room.hand_in("bo", team="Team 2")
+        room.grade_list()
+    for author in ("arvid", "cy", "anna"):
+        room.hand_in(author, q3="right")
+        totals = {one.student: one.total for one in room.grade_list() if not one.pending and not one.is_missing}
+        assert totals == {"anna": 8, author: 8} and room.seeds[-1] == author
+        assert "A gap" in room.read(f"feedback/{author}.html") and 'id="errors"' not in room.read("index.html")
+
+
+@pytest.mark.parametrize(
+    "roster, first", [("student_id\nanna\nbo\n", "ana"), ("student_id,name\nanna,Anna Berg\nbo,Bo Berg\n", "bo")]
+)
+def test_a_wrong_id_that_the_roster_reveals_is_not_kept(tmp_path, monkeypatch, roster, first):
+    room = GroupClassroom(tmp_path, monkeypatch, TINY)
+    room.roster.write_text(roster)
+    for author in (first, "anna"):
+        written(room.folder / "in", {"Anna Berg_7_assignsubmission_file_/w.ipynb": write_answers(author=author)})
+        grades = room.grade_list()
+    assert [one.student for one in grades if not one.is_missing] == ["anna"]
+
+
+@pytest.mark.parametrize("path", ["mailed.ipynb", "Team 1_1_assignsubmission_file_/again.ipynb"])
+def test_a_group_that_waits_for_its_notebook_has_no_points_yet(room, path):
+    written(room.folder / "in", {path: write_answers(author="arvid", q1="wrong")})
+    rows = room.grade()
+    assert {rows[member][column] for member in MEMBERS for column in ("total", "by_tests", "by_hand", "q2")} == {""}
+
+
+def write_export(top, members, active, inactive):
+    """An export of Gradescope, in which attempt n was made at n o'clock. Only attempt 1 has the right code."""
+    lines = [f"submission_{active}:", "  :submitters:"]
+    lines += [f"  - :name: {who} Berg\n    :sid: {who}" for who in members]
+    lines += [f"  :created_at: 2026-09-24 0{active}:00:00.899837000 Z", "  :history:"]
+    for number in inactive:
+        lines += ["  - :submitters: []", f"    :created_at: 2026-09-24 0{number}:00:00.1 Z", f"    :id: {number}"]
+    notebook = write_answers(q1="right" if active == 1 else f"wrong {active}", q2="", author="anna")
+    written(top, {f"submission_{active}/w.ipynb": notebook, "submission_metadata.yml": "\n".join(lines).encode()})
+
+
+@pytest.mark.parametrize("members", [MEMBERS[:1], MEMBERS])
+@pytest.mark.parametrize(
+    "first, second, folder, total",
+    [
+        pytest.param((2, [1]), (1, [2]), "b", "", id="reactivated"),
+        pytest.param((1, [2]), (2, [1]), "b", "", id="reactivated and taken back"),
+        pytest.param((1, []), (2, [1]), "b", "0", id="handed in again"),
+        pytest.param((1, []), (1, [2]), "b", "3", id="both agree"),
+        pytest.param((2, [1]), (1, [2]), "a", "3", id="unpacked over the first"),
+    ],
+)
+def test_exports_that_disagree_after_a_reactivation_wait(tmp_path, monkeypatch, members, first, second, folder, total):
+    room = GroupClassroom(tmp_path, monkeypatch, TINY)
+    room.roster.write_text("First Name,Last Name,SID,Email,Total Score,Max Points,Status\n")
+    with room.roster.open("a") as file:
+        file.writelines(f"{who},Berg,{who},{who}@example.org,,9,\n" for who in members)
+    write_export(tmp_path / "in" / "a", members, *first)
+    write_export(tmp_path / "in" / folder, members, *second)
+    room.grade_list()
+    room.manual.write_text(HEADER + "anna,q2,0,\n")
+    grades = room.grade_list()
+    assert [row["Total Score"] for row in csv.DictReader(room.read("gradebook.csv").splitlines())] == [total] * len(
+        members
+    )
+    both = f"a/submission_{first[0]}/w.ipynb and b/submission_{second[0]}/w.ipynb"
+    assert all((both in " ".join(one.flags)) == bool(one.pending) == (not total) for one in grades)
 
 
 def test_a_personal_line_for_a_changed_answer_waits_until_it_is_deleted(room):

@@ -56,7 +56,7 @@ def room(tmp_path, monkeypatch):
 )
 def test_a_clear_row_takes_effect_without_a_complaint(tmp_path, text, final):
     ada, errors, warnings = merge(tmp_path, text)
-    assert (ada.compute_final(9), errors, warnings) == (final, [], [])
+    assert (ada.final, errors, warnings) == (final, [], [])
 
 
 @pytest.mark.parametrize(
@@ -82,7 +82,7 @@ def test_a_clear_row_takes_effect_without_a_complaint(tmp_path, text, final):
 def test_a_row_without_effect_is_an_error(tmp_path, text, cause):
     ada, (error,), warnings = merge(tmp_path, text)
     assert cause in error
-    assert (ada.compute_final(9), ada.marks[1].points, warnings) == (3, None, [])
+    assert (ada.final, ada.marks[1].points, warnings) == (3, None, [])
 
 
 @pytest.mark.parametrize(
@@ -95,7 +95,7 @@ def test_a_row_without_effect_is_an_error(tmp_path, text, cause):
 def test_a_lost_comment_is_a_warning(tmp_path, text, final, cause):
     ada, errors, (warning,) = merge(tmp_path, text)
     assert cause in warning
-    assert (ada.compute_final(9), errors) == (final, [])
+    assert (ada.final, errors) == (final, [])
 
 
 @pytest.mark.parametrize(

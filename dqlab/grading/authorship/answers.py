@@ -247,7 +247,7 @@ def find_mentions(text: str, questions: Sequence[Question]) -> set[str]:
     ['q4', 'q5b']
     """
     words = re.sub(r"\$[^$]*\$", " ", text.casefold().replace("$$", "$"))
-    pattern = r"\b(?:q|questions?|exercise|problem)[ ._-]{0,3}(\d+[a-z]?)\b|\b(\d{1,3}[a-z])\b"
+    pattern = r"\b(?:q|questions?|exercise|problem)[ ._-]{0,3}(\d+[a-z]?)\b|\b(\d{1,3}[a-w])\b"  # 2x is a factor
     named = {f"q{one or other}" for one, other in re.findall(pattern, words)}
     named |= {name[:-1] for name in named if name[-1].isalpha() and name[:-1] in {one.name for one in questions}}
     return {one.name for one in questions if named & {one.name, re.sub(r"(?<=\d)[a-z]$", "", one.name)}}

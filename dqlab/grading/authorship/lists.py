@@ -1,4 +1,4 @@
-"""The overview's lists of untouched notebooks and identical answers. Neither changes any points."""
+"""The overview's lists of untouched notebooks and identical answers, and the code that was left out. None changes points."""
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
@@ -7,7 +7,7 @@ from pathlib import Path
 from ..executed import Shown
 from ..handing_out import collaborators
 from ..intake import notebooks
-from ..marks import Grade
+from ..marks import Grade, Mark
 from . import released
 
 # Characters without spaces. Shorter answers agree by chance, and short code has one natural form.
@@ -29,6 +29,7 @@ def annotate(grades: Sequence[Grade], ran: Mapping[str, Sequence[Shown]], handed
     annotated = []
     for grade in grades:
         own = answers.get(grade.student, {})
+        grade = grade._replace(marks=tuple(_note_untouched(mark, own) for mark in grade.marks))
         is_untouched = own and not any(own.values()) or ran.get(grade.student) == []
         if is_untouched and not grade.auto:
             text = "no question has an answer in the notebook: is it the wrong file?"
@@ -39,6 +40,12 @@ def annotate(grades: Sequence[Grade], ran: Mapping[str, Sequence[Shown]], handed
             grade = grade._replace(listed=(*grade.listed, ("identical", text)))
         annotated.append(grade)
     return annotated
+
+
+def _note_untouched(mark: Mark, own: Mapping[str, str]) -> Mark:
+    """Call a tested question unanswered if its cells are as handed out, and it has no points."""
+    is_untouched = not mark.manual and mark.points == 0 and own.get(mark.question) == ""
+    return mark._replace(unanswered=True) if is_untouched else mark
 
 
 def _extract_answers(notebook: Sequence[Shown], given: set[str]) -> dict[str, str]:

@@ -5,6 +5,7 @@ to the marker. Files beside the notebook are such a sign, too, except notebooks 
 """
 
 import ast
+import itertools
 import re
 from collections.abc import Sequence
 from typing import Any
@@ -19,6 +20,8 @@ HANDED_OUT = re.compile(r"\w+-(text|answer|check)(-\d+)?")
 """The ids of the cells that a student's notebook starts with."""
 NO_TEXT_NEEDED = "nothing to write"
 """In the text of a question whose points are for something else, such as a talk."""
+PREDICTION = "**Predict first.**"
+"""Opens a given cell that asks for a guess in the student's own words."""
 
 
 def find_questions(cells: Sequence[Cell], autograder: Autograder, found: dict[str, list[Any]]) -> list[str]:
@@ -32,10 +35,14 @@ def find_questions(cells: Sequence[Cell], autograder: Autograder, found: dict[st
     known = {released.normalize(line) for text in texts for line in text.splitlines()}
     placed = list(zip(cells, answers.places(cells, questions)))
     placed = [(cell, place) for cell, place in placed if not collaborators.is_cell(cell.id, cell.source)]
+    guesses = _list_guess_cells(placed)
     own = [
         (_remove_known(cell.source, known, place), cell, place) for cell, place in placed if cell.id != install_cell.ID
     ]
     own = [(text, cell, place) for text, cell, place in own if not answers.is_blank(Cell(cell.kind, text))]
+    addressed = {name for text, _, _ in own for name in answers.find_mentions(text, questions)}
+    addressed |= {place for _, _, place in own if place}
+    own = [(text, cell, place) for text, cell, place in own if cell not in guesses]
     if any(cell.pictures for cell in cells if cell.kind != "code"):  # one photograph may hold several answers
         return []
     names = []
@@ -43,7 +50,8 @@ def find_questions(cells: Sequence[Cell], autograder: Autograder, found: dict[st
         if not question.manual or found.get(question.name) or NO_TEXT_NEEDED in question.prompt.casefold():
             continue
         kinds = {cell.kind for cell, place in placed if place == question.name and _is_placeholder(cell)}
-        if not cells or kinds and not _may_be_elsewhere(question, "code" in kinds, own, questions):
+        is_untouched = kinds and question.name not in addressed
+        if not cells or is_untouched and not _may_be_elsewhere(question, "code" in kinds, own, questions):
             names.append(question.name)
     return names
 
@@ -60,6 +68,16 @@ def confirm_questions(names: Sequence[str], beside: Sequence[files.File], autogr
             return set()
         blank &= set(find_questions(cells, autograder, answers.find(cells, autograder.questions)))
     return blank
+
+
+def _list_guess_cells(placed: Sequence[tuple[Cell, str | None]]) -> list[Cell]:
+    """Where the notebook has asked for text: from the cell just above each request to the next question."""
+    found = []
+    for index, (request, _) in enumerate(placed):
+        if index and PREDICTION in request.source:
+            _, below = next(itertools.groupby(placed[index:], key=lambda pair: pair[1]))
+            found += [placed[index - 1][0], *(cell for cell, _ in below)]
+    return found
 
 
 def _remove_known(source: str, known: set[str], place: str | None) -> str:
@@ -79,8 +97,6 @@ def _may_be_elsewhere(
     near = {one.name for one in questions[max(index - 1, 0) : index + 2]}
     manual = {one.name for one in questions if one.manual}
     for text, cell, place in own:
-        if place == question.name or question.name in answers.find_mentions(text, questions):
-            return True
         handed_out = bool(HANDED_OUT.fullmatch(cell.id))
         if cell.kind == "code":
             # Code for the question may also have been appended to a given cell.

@@ -23,7 +23,7 @@ from .accounts import Match
 from .sheets import Sheet
 
 GRADEBOOK, SPARE, RECORD = "gradebook.csv", "gradebook-new.csv", "uploads.json"
-_RECORDS = (RECORD, folder.FILE, history.FILE, scale.FILE, submitters.FILE)
+_RECORDS = (RECORD, folder.FILE, history.FILE, scale.FILE, submitters.FILE, submitters.FOLDERS)
 _REPORTS = ("grades.csv", "grades.json", "manual.csv", "index.html", *_RECORDS)
 
 
@@ -219,7 +219,7 @@ def _write_gradebook(
         if why := _explain_refusal(sheet, row, cell) or _explain_omission(grade, cell, is_doubtful, work):
             remarks[f"Left unchanged, {why}"].append(student.id)
             continue
-        marks[row] = filling.format_points(grade.compute_final(possible) * maximum / (possible or 1))
+        marks[row] = filling.format_points(grade.final * maximum / (possible or 1))
         is_unmarked = cell.casefold() in ("", "-", "needs grading", "needs marking")  # the last two are Blackboard's
         if not is_unmarked and cells.number(cell.replace(",", ".")) != float(marks[row]):
             remarks["Replaced marks"].append(f"{student.id} ({cell} by {marks[row]})")
@@ -287,7 +287,8 @@ def _write_feedback(
     notes = []
     if entries:
         write_atomically(path, packing.pack(entries))
-        notes.append(f"{path.name}: feedback on {len(entries)} submissions. {packing.DESTINATIONS[platform]}")
+        count = f"{len(entries)} submission{'s' * (len(entries) != 1)}"
+        notes.append(f"{path.name}: feedback on {count}. {packing.DESTINATIONS[platform]}")
     else:
         path.unlink(missing_ok=True)
     if names := ", ".join(omitted):

@@ -260,7 +260,7 @@ def _with(
     for mark in grade.marks:
         keys = [(student, mark.question) for student in students]
         rows = [row for key in keys for row in entries.rows.get(key, [])]
-        is_begun = mark.unanswered and entries.begun.intersection(keys)  # a mistyped entry counts too
+        is_begun = mark.manual and mark.unanswered and entries.begun.intersection(keys)  # a mistyped entry counts too
         is_cleared = any(AUTOMATIC in row.replaces and row.line.points is None for row in select_uncorrected(rows))
         has_automatic_zero = mark.manual and mark.points is not None
         if is_begun or (is_cleared and not grade.is_missing):

@@ -46,6 +46,7 @@ def complete_grades(
     rows = {}
     students = {student.id: student for student in roster}
     for one, grade in zip(found, grades, strict=True):
+        grade = grade._replace(is_held=one.has_rival)
         grade = _add_to_list(grade, "late", _describe_lateness(one, students.get(one.student), due))
         rows[one.student] = _add_to_list(grade, "term", _describe_term(one, autograder.term))
         if one.overlaps:

@@ -65,8 +65,10 @@ def student_page(autograder, grade):
     str
         HTML. It shows each test's description and message, never its source.
     """
-    questions = list(zip(autograder.questions, grade.marks))
-    return _template("feedback.html").render(autograder=autograder, grade=grade, questions=questions)
+    pairs = list(zip(autograder.questions, grade.marks))
+    answered = [(question, mark) for question, mark in pairs if not mark.is_left_out]
+    left_out = [(question, mark) for question, mark in pairs if mark.is_left_out]
+    return page("feedback.html", autograder=autograder, grade=grade, answered=answered, left_out=left_out)
 
 
 def instructor_page(autograder, grades, links, complaints=(), marking=None, names=None, notes=()):
@@ -94,7 +96,7 @@ def instructor_page(autograder, grades, links, complaints=(), marking=None, name
     """
     ordered = sorted(grades, key=lambda grade: (not (grade.reason or grade.flags), grade.student))
     present = [grade for grade in grades if not grade.is_missing]
-    totals = [grade.compute_final(autograder.full_marks) for grade in present]
+    totals = [grade.final for grade in present]
     errors, warnings = split(complaints)
     return _template("index.html").render(
         autograder=autograder,

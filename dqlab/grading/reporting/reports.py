@@ -11,6 +11,7 @@ from ..._support._files import write_atomically
 from ..complaints import split
 from ..manual import marking
 from ..manual.by_hand import plain
+from ..marks import Grade
 from . import feedback
 
 
@@ -59,16 +60,22 @@ def table(autograder, grades, names=None):
     header += ["name"] * (names is not None) + ["capped_total"] * is_capped
     writer.writerow(header + ["adjustments", "adjusted_total"] * is_adjusted)
     for grade in grades:
-        points = ["" if mark.points is None else f"{mark.points:g}" for mark in grade.marks]
+        points = [_format_points(grade, mark.points) for mark in grade.marks]
         words = [plain(text) for text in (grade.reason, "; ".join(grade.flags), grade.source)]
         words += [] if names is None else [plain(names.get(grade.student, ""))]
-        words += [f"{autograder.cap(grade.total):g}"] * is_capped
+        words += [_format_points(grade, autograder.cap(grade.total))] * is_capped
         if is_adjusted:
             words.append(plain("; ".join(one.describe() for one in grade.adjustments)))
-            words.append(f"{grade.compute_final(autograder.full_marks):g}")
-        numbers = [f"{n:g}" for n in (grade.total, autograder.full_marks, grade.auto, grade.by_hand)]
+            words.append(_format_points(grade, grade.final))
+        total, by_tests, by_hand = (_format_points(grade, n) for n in (grade.total, grade.auto, grade.by_hand))
+        numbers = [total, f"{autograder.full_marks:g}", by_tests, by_hand]
         writer.writerow([plain(grade.student), *numbers, " ".join(grade.pending), *points, *words])
     return lines.getvalue()
+
+
+def _format_points(grade: Grade, points: float | None) -> str:
+    """A held student has no points yet: they may be for the wrong notebook, or lack a marker's correction."""
+    return "" if points is None or grade.is_held else f"{points:g}"
 
 
 def write(folder, autograder, grades, answers, complaints=(), notebooks=None, names=None, write_uploads=None, notes=()):
@@ -110,7 +117,7 @@ def write(folder, autograder, grades, answers, complaints=(), notebooks=None, na
     for grade, entry in zip(grades, content["students"]):
         if grade.adjustments:
             entry["adjustments"] = [one._asdict() for one in grade.adjustments]
-            entry["adjusted_total"] = grade.compute_final(autograder.full_marks)
+            entry["adjusted_total"] = grade.final
     write_atomically(folder / "grades.json", (json.dumps(content, indent=1) + "\n").encode())
     for grade in grades:
         page = feedback.student_page(autograder, grade)
