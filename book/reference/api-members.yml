@@ -23,7 +23,7 @@ members:
   dqlab.algorithms.Peer: [message, receive, done, model, converged, proved]
   dqlab.algorithms.Server: [reply, done, model, converged, proved]
   dqlab.algorithms.Run:
-    [model, plot, save, open, contraction_factor, steps, recorded, bits, bits_total, messages, rounds, gradients, samples, epochs]
+    [model, plot, to_frame, traffic, save, open, contraction_factor, steps, recorded, bits, bits_total, messages, rounds, gradients, samples, epochs]
   dqlab.bits.Message: [to_bytes, from_bytes]
   dqlab.clock.Clock: [seconds]
   dqlab.clock.Link: [seconds]

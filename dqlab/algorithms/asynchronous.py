@@ -150,7 +150,7 @@ def async_dsgd(
     # One node works in a step, so one account serves all, and a step does not take longer with more nodes.
     wire = setting.wire._replace(batches=np.full(events.size, batch), accounts=setting.wire.accounts[-2:])
     method = AsynchronousDSGD(_checks.positive(stepsize, "stepsize"), events)
-    run = run_on_graph(async_dsgd.label, method, setting._replace(wire=wire), stepsize=method.stepsize)
+    run = run_on_graph(async_dsgd.label, method, setting._replace(wire=wire), stepsize=method.stepsize, senders=events)
     run.ledger["bits_links"] = degrees[events[: run.steps]] * run.ledger["bits_up"]
     seconds = np.concatenate([[0.0], times])[run.recorded]
     return dataclasses.replace(

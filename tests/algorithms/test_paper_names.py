@@ -117,7 +117,7 @@ def test_what_has_no_default_is_named_together():
         dq.run("DSGD", NODES, work=dq.clock.Deadline(0.3))
     with pytest.raises(TypeError, match="^batch, speeds, stepsize: asynchronous DSGD needs these"):
         dq.run("asynchronous DSGD", NODES)
-    with pytest.raises(TypeError, match="^quantizer: NQ-GD needs one; bits=4"):
+    with pytest.raises(TypeError, match="^quantizer: NQ-GD needs one; bits=[0-9]+ chooses"):
         dq.run("NQ-GD", SQUARES)
     with pytest.raises(TypeError, match="^problem: .* two workers or more.* workers=4"):
         dq.run("QuanTimed-DSGD", LOGISTIC, quantizers.Grid(0.1, 5, 3))

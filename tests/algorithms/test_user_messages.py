@@ -47,7 +47,7 @@ def test_a_quantized_sparse_run_has_the_papers_name_and_labelled_bits(method, na
         run.plot("loss", ax=axes)
     assert axes.get_legend_handles_labels()[1] == [f"{names} adagrad", f"Q{names}"] and quantized.name == exact.name
     assert axes.get_xlabel().startswith("bits up")
-    assert f"{axes.lines[1].get_xdata()[-1]} bits up and {quantized.bits_down[-1]} down" in repr(quantized)
+    assert f"{axes.lines[1].get_xdata()[-1]} bits up from all 2 workers" in repr(quantized)
 
 
 @pytest.mark.filterwarnings("error::UserWarning")

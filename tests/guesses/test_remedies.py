@@ -82,7 +82,7 @@ def names(tmp_path):
         (lambda: dq.run(METHOD, np.linalg.norm), "from_functions("),
         (lambda: dq.run(METHOD, problems.SparseLeastSquares), "SparseLeastSquares.from_data("),
         (lambda: dq.algorithms.psgd(SHARED), "LogisticOracle.from_data("),
-        (lambda: run_briefly().to_dataframe, "pandas.DataFrame("),
+        (lambda: run_briefly().to_dataframe, "run.to_frame()"),
         (lambda: Run.read, "Run.open(path)"),
         (lambda: Run.load, "Run.open(path)"),
     ],

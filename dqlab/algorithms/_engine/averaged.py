@@ -19,8 +19,10 @@ from .histories import HasSteps, is_metric
 from .limits import check_steps
 from .options.controls import read_spaced_record, refuse_slope
 from .options.setting import Setting
+from .random_worker import RandomWorker, replay_senders
 from .run import Run
 from .traces import measure, observe
+from .traffic import add_by_sender
 from .transport.channels import open_channel
 from .transport.keys import DRAWN
 from .transport.wire import build_wire
@@ -31,7 +33,7 @@ if TYPE_CHECKING:
 ATTRIBUTES = ("dim", "p", "bound", "domain", "minimum", "minimiser", "surely")
 
 
-@dataclass(frozen=True, eq=False)
+@dataclass(frozen=True, eq=False, repr=False)
 class AveragedRun(Run):
     """A finished run of T queries, recorded at some of them.
 
@@ -99,9 +101,9 @@ class AveragedRun(Run):
             what = "loss"
         return super().plot(what, against, ax, minimum=minimum, **style)
 
-    def __repr__(self):
-        result = f"loss {self.loss[-1]:.3g}" if math.isnan(self.minimum) else f"gap {self.gap:.3g}"
-        return f"AveragedRun({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up, {result}{self._note})"
+    def _describe_model(self) -> list[str]:
+        gap = [] if math.isnan(self.minimum) else [f"gap {self.gap:.3g}"]
+        return [*super()._describe_model(), *gap]
 
 
 class AveragedTrace(NamedTuple):
@@ -191,6 +193,10 @@ def run_averaged(function, method, setting, iterates):
     fields = gather_run(function.label, method, setting, outcome, seconds, np.empty(0))
     if iterates:
         fields["iterates"] = trace.iterates[: outcome.ledger.size + 1]
+    if isinstance(oracle, RandomWorker):
+        senders = replay_senders(oracle, stream(setting.seed, "oracle"), outcome.ledger.size)
+        fields["_traffic"] = outcome.traffic.repeat(oracle.holders, axis=0)
+        fields["_traffic"][:, 0] = add_by_sender(senders, outcome.ledger, oracle.holders)
     fields["_finding"] = review_run(method, setting, outcome, trace.final, fields["loss"])
     return AveragedRun(
         **fields, final=trace.final, recorded=outcome.recorded, average=trace.average, minimum=float(oracle.minimum)

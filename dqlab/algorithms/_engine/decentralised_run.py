@@ -15,7 +15,7 @@ from .recorded import Recorded
 from .traces import measure, observe
 
 
-@dataclass(frozen=True, eq=False)
+@dataclass(frozen=True, eq=False, repr=False)
 class DecentralisedRun(Recorded):
     """A finished run of n nodes, recorded at some of its T steps; x_bar is the average of the nodes' models.
 
@@ -97,6 +97,8 @@ class DecentralisedRun(Recorded):
     converged: bool | None = field(default=None, kw_only=True)
     _finding: Finding | None = field(default=None, kw_only=True)  # see `assumptions`
     _false_costs: FalseCosts = field(default=FalseCosts(), kw_only=True)
+    _traffic: np.ndarray | None = field(default=None, kw_only=True)
+    _uplink_label = "bits sent by all nodes"
 
     @property
     def model(self) -> np.ndarray:
@@ -123,8 +125,8 @@ class DecentralisedRun(Recorded):
         """How many batches were empty, so that a node used a gradient of 0."""
         return int((self.batches == 0).sum())
 
-    def __repr__(self):
-        return f"DecentralisedRun({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits, loss {self.loss[-1]:.4g}{self._note})"
+    def _describe_bits(self) -> list[str]:
+        return [f"{int(self.bits_up[-1])} bits from all {len(self.final)} nodes to their neighbours"]
 
 
 class NodesTrace(NamedTuple):

@@ -21,14 +21,21 @@ from .ledger import accumulate
 from .options.setting import Outcome, Setting
 from .options.work import NodeBatches, check_work
 from .timing import price_seconds
+from .traffic import add_by_sender, deliver_to_neighbours
 
 BLOCK = 1 << 16  # entries of a table of steps and nodes that are timed at once
 
 
 def run_on_graph(
-    name: str, method: Method, setting: Setting, *, stepsize: float | np.ndarray = np.nan, epsilon: float = np.nan
+    name: str,
+    method: Method,
+    setting: Setting,
+    *,
+    stepsize: float | np.ndarray = np.nan,
+    epsilon: float = np.nan,
+    senders: np.ndarray | None = None,
 ) -> DecentralisedRun:
-    """Run a method whose iterate has one row per node."""
+    """Run a method whose iterate has one row per node. If all share one account, `senders` has the node of every step."""
     wire = setting.wire
     assert wire.mixing is not None
     wire.accounts["degree"][:-1] = wire.mixing.degrees[: wire.accounts.size - 1]
@@ -49,6 +56,7 @@ def run_on_graph(
         if setting.computing is not None:
             setting = setting._replace(computing=np.where(has_rested, 0.0, setting.computing[:steps]))
     final = trace.final.astype(np.float64, copy=False)
+    sent = outcome.traffic[:, 0] if senders is None else add_by_sender(senders[:steps], outcome.ledger, len(final))
     return DecentralisedRun(
         name,
         outcome.recorded,
@@ -74,6 +82,7 @@ def run_on_graph(
         converged=outcome.converged,
         _finding=review_run(method, setting, outcome, trace.final, outcome.read("loss")),
         _false_costs=outcome.false_costs,
+        _traffic=deliver_to_neighbours(sent, wire.mixing),
     )._remember(setting.problem)
 
 

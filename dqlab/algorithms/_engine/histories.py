@@ -15,6 +15,10 @@ PROBLEM = "_problem"  # an attribute of a run, from which f* is computed on dema
 PER_STEP = ("inputs", "ranges", "outside", "batches", "lengths", "selected", "selected_down", "active")
 LINEAR = ("outside", "batches", "lengths", "selected", "selected_down", "active", "nonzeros", "sparsity")
 VECTORS = ("final", "average", "model", "recorded_steps", "ledger")  # no histories, whatever their length
+COLUMNS = (
+    "loss", "objective", "gaps", "distance", "error", "error_down", "consensus", "slope", "sparsity", "nonzeros",
+    "bits_up", "bits_down", "bits_links", "messages", "rounds", "gradients", "samples", "epochs", "seconds",
+)  # fmt: skip
 
 
 class HasSteps(Protocol):
@@ -43,6 +47,16 @@ def select_history(run: HasSteps, what: str, minimum: float | None) -> tuple[np.
     if what in PER_STEP and not is_metric(run, what):
         return history[steps[1:] - 1], np.arange(1, steps.size)
     return (history if len(history) == steps.size else history[steps]), np.arange(steps.size)
+
+
+def collect_histories(run: HasSteps) -> dict[str, np.ndarray]:
+    """The known histories with one number per recorded step. A user's metric replaces a history of the same name."""
+    histories = {}
+    for name in (*COLUMNS, *_list_metrics(run)):
+        history = _read(run, name)
+        if history is not None and not np.isnan(history).all():
+            histories[name] = history if len(history) == run.recorded.size else history[run.recorded]
+    return histories
 
 
 def is_metric(run: HasSteps, what: str) -> bool:

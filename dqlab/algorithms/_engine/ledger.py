@@ -44,6 +44,11 @@ ACCOUNT = np.dtype(
         ("common_keys", np.int64),
         ("addressed", np.int64),  # messages that the server has sent to this worker alone
         ("bits_addressed", np.int64),  # their bits
+        ("total_bits", np.int64),  # `bits` and `bits_addressed` of all closed steps
+        ("total_addressed", np.int64),
+        ("closed_step", np.int64),  # the last of them in which the worker was active; a budget may discard it
+        ("closed_bits", np.int64),
+        ("closed_addressed", np.int64),
         ("samples", np.float64),  # of all workers' gradients, infinite if unknown; only the server has it
         ("has_used_quantizer", np.bool_),  # the run's own, in any step so far
         ("has_mixed", np.bool_),  # in any step so far; only the server has it
@@ -163,6 +168,11 @@ def close_step(accounts: np.ndarray, copies: int, row: np.void, details: np.ndar
         row["encodings"] = max(row["encodings"], account["encodings"])
         row["bits_links"] += account["degree"] * account["bits"]
         row["bits_addressed"] += account["bits_addressed"]
+        account["total_bits"] += account["bits"]
+        account["total_addressed"] += account["bits_addressed"]
+        account["closed_step"] = server["step"]
+        account["closed_bits"] = account["bits"]
+        account["closed_addressed"] = account["bits_addressed"]
         if details.size > 0:
             store_detail(account, details[first + i], server["step"] * (accounts.size - 1) + k)
         clear(account)

@@ -44,6 +44,11 @@ class RandomWorker(Oracle, _Fields):
         return worker_gradient(self.whole, rng.integers(0, self.holders), x)
 
 
+def replay_senders(oracle: RandomWorker, rng: np.random.Generator, steps: int) -> np.ndarray:
+    """The workers that have answered the first queries, which drew from a generator in the state of `rng`."""
+    return rng.integers(0, oracle.holders, steps)
+
+
 class PlainRandomWorker(RandomWorker):
     """`RandomWorker` of a problem that is not compiled."""
 

@@ -6,11 +6,11 @@ import dataclasses
 import io
 import json
 import os
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from importlib.util import find_spec
 from pathlib import Path
 from types import MappingProxyType
-from typing import Any, Self, cast
+from typing import TYPE_CHECKING, Any, Self, cast
 
 import numpy as np
 
@@ -19,23 +19,27 @@ from ..._support import _checks
 from ..._support._files import save_files
 from ..._support._guesses.calls import explain_methods
 from ...protocols.findings import Finding, restore_finding
-from .histories import LINEAR, PROBLEM, HasSteps, is_metric, select_history
+from .histories import LINEAR, PROBLEM, HasSteps, collect_histories, is_metric, select_history
 from .ledger import accumulate
 from .run_files import choose_file, find_file
+from .traffic import COLUMNS
 from .worker_tables import join_tables, split_tables
+
+if TYPE_CHECKING:
+    import pandas as pd
 
 FORMAT = 4  # 2 added the ledger; 3 its samples, and metrics; 4 tables without idle workers
 VERDICT = ("converged", "proved")
-UNSAVED = (*VERDICT, "_finding", "_legend", "_false_costs")  # not among the fields of a file
-AGAINST = {"bits": "bits sent"} | {
+UNSAVED = (*VERDICT, "_finding", "_legend", "_false_costs", "_traffic", "_distances")  # not among the fields of a file
+AGAINST = {"bits": "bits up, sent by all workers"} | {
     name: name for name in ("steps", "seconds", "rounds", "gradients", "samples", "epochs")
 }
 
 
 @explain_missing(
     "The weights are run.model, the objective run.loss, and the cost run.bits_up or run.seconds; "
-    "run.plot() draws it, and run.save(path) stores it. For a table use "
-    "pandas.DataFrame([run.recorded, run.bits_up, run.loss], ['step', 'bits', 'loss']).T"
+    "run.plot() draws it, and run.save(path) stores it. run.to_frame() is a table of its histories, "
+    "and run.traffic() has the bits of each worker"
 )
 @explain_loading
 @explain_methods
@@ -60,16 +64,95 @@ class Recorded:
 
     bits_up: np.ndarray
     seconds: np.ndarray
+    loss: np.ndarray
     chosen: Mapping[str, str] = MappingProxyType({})
     _finding: Finding | None = None
+    _traffic: np.ndarray | None = None  # see `traffic`
     _legend: str = ""  # what a plot calls the run, if not its name
     _uplink_label = AGAINST["bits"]
 
-    @property
-    def _note(self) -> str:
-        """What was chosen, and what went wrong without the advice, for the end of the printed run."""
-        note = f"; chosen: {write_choices(self.chosen)}" if self.chosen else ""
-        return f"{note}; {self._finding.event}" if self._finding else note
+    def __repr__(self) -> str:
+        facts = [self.name, f"{self.steps} steps", *self._describe_model()]  # type: ignore[attr-defined]
+        if (converged := getattr(self, "converged", None)) is not None:
+            facts.append("converged" if converged else "not converged")
+        if getattr(self, "proved", None):
+            facts.append("accuracy proved")
+        parts = [", ".join([*facts, *self._describe_bits()])]
+        if self.chosen:
+            parts.append(f"chosen: {write_choices(self.chosen)}")
+        if self._finding:
+            parts.append(self._finding.event)
+        return f"{type(self).__name__}({'; '.join(parts)})"
+
+    def _describe_model(self) -> list[str]:
+        """How good the result is, as far as the run has recorded it."""
+        facts = [f"loss {self.loss[-1]:.4g}"] if self.loss.size else []
+        distances = self._list_distances()
+        if len(distances) and not np.isnan(distances[0]):
+            facts.append(f"distance to the minimiser {distances[-1]:.3g} (at first {distances[0]:.3g})")
+        return facts
+
+    def _list_distances(self) -> Sequence[float]:
+        return cast(Sequence[float], vars(self)["distance"])
+
+    def _describe_bits(self) -> list[str]:
+        if self._traffic is None:
+            senders = "all workers"
+        else:
+            senders = "the worker" if len(self._traffic) == 1 else f"all {len(self._traffic)} workers"
+        down = vars(self)["bits_down"][-1]
+        return [f"{int(self.bits_up[-1])} bits up from {senders}", f"{int(down)} bits down from the server"]
+
+    def traffic(self) -> pd.DataFrame:
+        """The bits that each worker has sent and received in the whole run.
+
+        Every worker receives every broadcast. On a graph, a message counts once for its sender, and once for each
+        neighbour that receives it.
+
+        Returns
+        -------
+        pandas.DataFrame
+            A row per worker, with ``bits_sent`` and ``bits_received``. The first column adds up to ``bits_up[-1]``.
+
+        Raises
+        ------
+        ValueError
+            If the run was saved by dqlab 0.17 or earlier.
+
+        Examples
+        --------
+        >>> import dqlab as dq
+        >>> problem = dq.problems.LeastSquares([[1.0], [2.0]], [1.0, 3.0], workers=2)
+        >>> dq.run("GD", problem, steps=10).traffic().to_dict("list")
+        {'bits_sent': [640, 640], 'bits_received': [640, 640]}
+        """
+        import pandas as pd
+
+        if self._traffic is None:
+            raise ValueError(
+                "traffic: the bits of each worker are unknown, because this run was saved by dqlab 0.17 or earlier, "
+                "or was not made by dqlab.run; run it again, or read the sum of all workers in bits_up"
+            )
+        return pd.DataFrame(self._traffic, columns=list(COLUMNS), copy=True).rename_axis("worker")
+
+    def to_frame(self) -> pd.DataFrame:
+        """The histories as a table, with a row per recorded step.
+
+        Its columns are those of the run's attributes that have one number per recorded step, and its ``metrics``; what
+        is unknown throughout is left out. Costs are cumulative: ``bits_up`` is what all workers have sent, and
+        ``bits_down`` what the server has.
+
+        Examples
+        --------
+        >>> import dqlab as dq
+        >>> problem = dq.problems.LeastSquares([[1.0], [2.0]], [1.0, 3.0], workers=2)
+        >>> dq.run("GD", problem, steps=10, record=5).to_frame()["bits_up"].to_dict()
+        {0: 0, 5: 640, 10: 1280}
+        """
+        import pandas as pd
+
+        run = cast(HasSteps, self)
+        return pd.DataFrame(collect_histories(run), pd.Index(run.recorded, name="step"))
 
     @property
     def gradients(self) -> np.ndarray:
@@ -208,20 +291,22 @@ class Recorded:
         >>> run = dq.algorithms.gd(dq.problems.random_spectrum(10.0, dq.stream(0, "problem"), n=8), steps=50)
         >>> with tempfile.TemporaryDirectory() as folder:
         ...     again = dq.algorithms.Run.open(run.save(f"{folder}/run"))
-        >>> again
-        Run(GD, 50 steps, 25600 bits up, contraction factor 0.8040)
+        >>> again.steps, int(again.bits_up[-1])
+        (50, 25600)
         """
         names = [field.name for field in dataclasses.fields(self)]  # type: ignore[arg-type]
         fields = split_tables({name: vars(self)[name] for name in names if name not in UNSAVED})
         arrays: dict[str, Any] = {name: value for name, value in fields.items() if isinstance(value, np.ndarray)}
         plain = {name: _plain(value) for name, value in fields.items() if name not in arrays}
-        # The finding, the legend and the verdict stand beside the fields, where earlier readers of this format ignore them.
+        # These stand beside the fields, where earlier readers of this format ignore them.
         found: dict[str, object] = (
             {"finding": self._finding.text, "finding_kind": self._finding.kind} if self._finding else {}
         )
         found |= {"legend": self._legend} if self._legend else {}
         found |= {name: vars(self)[name] for name in VERDICT if vars(self).get(name) is not None}
         found |= {"chosen": dict(self.chosen)} if self.chosen else {}
+        found |= {"traffic": self._traffic.tolist()} if self._traffic is not None else {}
+        found |= {"distances": distances} if (distances := vars(self).get("_distances")) else {}
         head = json.dumps({"format": FORMAT, "class": type(self).__name__, "fields": plain, **found})
         path = choose_file(path)
         content = io.BytesIO()
@@ -257,6 +342,10 @@ class Recorded:
         if head.get("legend"):
             head["fields"]["_legend"] = head["legend"]
         head["fields"] |= {name: head[name] for name in VERDICT if name in head}
+        if "traffic" in head:
+            head["fields"]["_traffic"] = np.array(head["traffic"], np.int64)
+        if "distances" in head:
+            head["fields"]["_distances"] = head["distances"]
         run = kinds[head["class"]](**head["fields"], **join_tables(arrays))
         if "chosen" in head:
             vars(run)["chosen"] = head["chosen"]

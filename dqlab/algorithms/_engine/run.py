@@ -28,7 +28,7 @@ from .traits import declare
 from .worker_tables import ExpandedOnAccess
 
 
-@dataclass(frozen=True, eq=False)
+@dataclass(frozen=True, eq=False, repr=False)
 class Run(Recorded):
     """A finished run: T steps, so T + 1 entries in every history, or one for each step that ``record`` selects.
 
@@ -98,6 +98,7 @@ class Run(Recorded):
     proved: bool | None = field(default=None, kw_only=True)
     _finding: Finding | None = field(default=None, kw_only=True)  # see `assumptions`
     _false_costs: FalseCosts = field(default=FalseCosts(), kw_only=True)
+    _traffic: np.ndarray | None = field(default=None, kw_only=True)
 
     @property
     def recorded(self):
@@ -133,10 +134,6 @@ class Run(Recorded):
         last = int(low[0]) if low.size else last
         steps = last if self.recorded_steps is None else int(self.recorded_steps[last])
         return float(max(ratio[last], floor * 1e-3) ** (1 / steps)) if last else float("nan")
-
-    def __repr__(self):
-        factor = f"{self.contraction_factor():.4f}" if self.steps else "none"
-        return f"Run({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up, contraction factor {factor}{self._note})"
 
 
 SLACK = 1.0 + 1e-12  # rounding may carry an input one ulp past its range

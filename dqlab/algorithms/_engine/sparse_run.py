@@ -1,5 +1,6 @@
 """What a run of workers and a parameter server returns, and how the loop records it: loss, sparsity, errors, bits both ways."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -13,7 +14,7 @@ from .recorded import Recorded
 from .traces import measure, observe
 
 
-@dataclass(frozen=True, eq=False)
+@dataclass(frozen=True, eq=False, repr=False)
 class SparseRun(Recorded):
     """A finished run of M workers and a server, T steps, recorded at some of them; step t leads from x_t to x_{t+1}.
 
@@ -113,7 +114,8 @@ class SparseRun(Recorded):
     converged: bool | None = field(default=None, kw_only=True)
     _finding: Finding | None = field(default=None, kw_only=True)  # see `assumptions`
     _legend: str = field(default="", kw_only=True)
-    _uplink_label = "bits up, sent by all workers"
+    _traffic: np.ndarray | None = field(default=None, kw_only=True)
+    _distances: list[float] | None = field(default=None, kw_only=True)  # to the minimiser, at the start and the end
 
     @property
     def model(self) -> np.ndarray:
@@ -130,12 +132,12 @@ class SparseRun(Recorded):
         """T, how many steps were made."""
         return int(self.recorded[-1])
 
-    def __repr__(self):
-        sparsity = "" if np.isnan(self.sparsity[-1]) else f", sparsity {self.sparsity[-1]:.4g}"
-        return (
-            f"SparseRun({self.name}, {self.steps} steps, {int(self.bits_up[-1])} bits up and "
-            f"{int(self.bits_down[-1])} down, loss {self.loss[-1]:.4g}{sparsity}{self._note})"
-        )
+    def _list_distances(self) -> Sequence[float]:
+        return self._distances or ()
+
+    def _describe_model(self) -> list[str]:
+        sparsity = [] if np.isnan(self.sparsity[-1]) else [f"sparsity {self.sparsity[-1]:.4g}"]
+        return [*super()._describe_model(), *sparsity]
 
 
 class SparseTrace(NamedTuple):

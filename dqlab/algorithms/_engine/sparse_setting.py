@@ -1,11 +1,14 @@
 """What methods of workers and a parameter server share: checked arguments, the length of every message, the run."""
 
+import math
+
 import numpy as np
 
 from ..._jit._generic import plain
 from ..._support import _checks
 from ...clock import Clock, Link
 from ...clock.timing import find_link
+from ...problems._parts.minimiser import read_minimiser
 from ...problems.minibatches import Minibatches, draw_minibatches
 from ...problems.one_worker import ensure_workers
 from ...problems.regularised import WithL1
@@ -203,8 +206,18 @@ def execute(function, setting, update, keep=False) -> SparseRun:
         converged=outcome.converged,
         _finding=review_run(method, setting, outcome, trace.final, objective),
         iterates=outcome.iterates,
+        _traffic=outcome.traffic,
+        _distances=measure_distances(setting, update.penalty, outcome.start, trace.final),
         _legend=QUANTIZED.get(function.label, "") if is_quantized else "",
     )._remember(setting.objective)
+
+
+def measure_distances(setting: Setting, penalty: float, start: np.ndarray, final: np.ndarray) -> list[float] | None:
+    """From the start and from the end to the minimiser; None if that is unknown, as with a penalty that the problem lacks."""
+    minimiser = read_minimiser(setting.objective)
+    if not minimiser.size or (penalty > 0 and setting.controls.objective is None):
+        return None
+    return [math.dist(start, minimiser), math.dist(final, minimiser)]
 
 
 def price_separate_links(method, setting):

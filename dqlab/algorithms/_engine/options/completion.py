@@ -31,6 +31,7 @@ from ..transport.exact import DOUBLE
 from .arguments import Options, count_workers, one_each
 from .function_runs import is_shipped, list_options
 from .preparation import FULL
+from .required import FINEST
 
 MOST_BITS = 8  # of SimQ+, as of Eden; its encoder makes up to 2**bits draws per coordinate
 
@@ -130,7 +131,7 @@ def choose_quantizer(method: Any, title: str, bits: Any, problem: Any) -> Any:
         case "contraction":
             return Eden(rate, dim, unbiased=False)
         case "ranges":
-            return UniformScalar(2 ** _checks.integer(bits, "bits", 1), dim)
+            return UniformScalar(2 ** check_whole_bits(title, bits), dim)
         case "signs" if rate >= 1:
             return ScaledSign(dim)
         case "ternary" if rate >= 2:
@@ -145,6 +146,16 @@ def choose_quantizer(method: Any, title: str, bits: Any, problem: Any) -> Any:
                 'or declare @dq.method(traits=dq.algorithms.Traits(quantizer="unbiased"))'
             )
     raise TypeError(f"bits: {title} has no choice of rate; leave it out, or choose a method such as 'EF21'")
+
+
+def check_whole_bits(title: str, bits: Any) -> int:
+    """The bits per coordinate of a `UniformScalar`."""
+    count = _checks.integer(bits, "bits", 1)
+    if count > FINEST:
+        raise ValueError(
+            f"bits: expected at most {FINEST} per coordinate for {title}, got {count}; a run's budget is budget_bits"
+        )
+    return int(count)
 
 
 def fit_repeats(title: str, rate: float, oracle: Any) -> SimQPlus:

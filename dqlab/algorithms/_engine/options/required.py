@@ -17,7 +17,11 @@ from .function_runs import QUANTIZER, Function, check_options
 
 # The methods of Lin et al. compute these arguments from L and mu, unless they are given.
 PRESCRIBED = ("ranges", "stepsize", "momentum")
-HINTS = {"quantizer": "bits=4 chooses a quantizer", "speeds": "speeds=dq.clock.UniformSpeeds(10, 90) are the paper's"}
+SPEEDS = "speeds=dq.clock.UniformSpeeds(10, 90) are the paper's"
+FINEST = 30  # bits per coordinate of a `UniformScalar`
+# Planned ranges shrink if a message's relative error is small beside 1 / kappa: below 1 / kappa for NQ-GD, and below
+# about 1 / (2 kappa) for EF-GD and for gradient differences.
+MARGIN = 8
 
 
 def require_options(function: Function, title: str, problem: Any, quantizer: object, options: Options) -> None:
@@ -43,8 +47,21 @@ def require_options(function: Function, title: str, problem: Any, quantizer: obj
         require_constants(function, title, problem, options, missing)
     if missing:
         refuse_oracle(problem)
-        hints = "".join(f"; {HINTS[name]}" for name in missing if name in HINTS)
+        advice = {"quantizer": advise_bits(function, problem), "speeds": SPEEDS}
+        hints = "".join(f"; {advice[name]}" for name in missing if name in advice)
         raise TypeError(f"{', '.join(missing)}: {title} needs {'these' if missing[1:] else 'one'}{hints}")
+
+
+def advise_bits(function: Function, problem: Any) -> str:
+    """How to get a quantizer. For planned ranges it names a number only if they shrink with so many bits."""
+    if read_traits(function).quantizer != "ranges":
+        return "bits=4 chooses a quantizer"
+    L = max([getattr(problem, "L", math.nan), *getattr(problem, "worker_L", ())])
+    mu = getattr(problem, "mu", math.nan)
+    bits = math.log2(MARGIN * math.sqrt(problem.dim) * L / mu) if 0 < mu <= L else math.inf
+    if bits > FINEST:
+        return "bits= chooses a quantizer"
+    return f"bits={math.ceil(bits)} chooses a quantizer that is fine enough for this problem"
 
 
 def require_constants(function: Function, title: str, problem: Any, options: Options, missing: list[str]) -> None:

@@ -66,6 +66,7 @@ class Outcome(NamedTuple):
     assumes_gradient: bool = False  # no gradient was counted
     false_costs: FalseCosts = FalseCosts()
     converged: bool | None = None  # whether ``tol`` was met
+    traffic: np.ndarray = np.zeros((0, 2), np.int64)  # see `traffic`; on a graph, nothing is received yet
 
     def read(self, quantity: str) -> np.ndarray:
         """A column of the measurements."""
