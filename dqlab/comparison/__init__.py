@@ -21,7 +21,7 @@ Files
 - Read: ``request`` and ``experiment_files``, with ``keys``; ``entries`` turns names into methods and problems, ``variants``
   multiplies them, and ``preprocessing`` and ``scaling`` prepare rows of data.
 - Tune and race: ``_race``, or ``timed`` with links; ``_scores`` judges the runs, and ``stored`` and ``choices`` keep them.
-- Report: ``result``, with ``_table`` and ``chart``; ``_export`` writes the files that repeat it.
+- Report: ``result``, with ``_table``, ``latex`` and ``chart``; ``_export`` writes the files that repeat it.
 - `dqlab.distortion`: ``bench``.
 """
 
@@ -159,8 +159,8 @@ def compare(
         its step size out tries its default, and a grid around 1 / L; without L, around a curvature measured at the start.
         Step sizes that adapt (``"admm_adaptive"``), or on which planned ranges depend (``"dq_gd"``), are marked as untuned.
     extend : bool
-        Whether to extend `stepsizes` or a list of multipliers, by up to eight values, while the best is at its edge.
-        A single value, and lists in ``tune``, are not extended.
+        Whether to extend `stepsizes` or a list of multipliers, by up to eight values per edge, while the best, or a
+        value that ties with it, is at that edge. A single value, and lists in ``tune``, are not extended.
     trials : int
         The number of trials, at most 10,000,000 for all methods together. In a trial all methods see the same problem
         and the same random draws.
@@ -175,10 +175,11 @@ def compare(
         starts from `stepsizes`, goes beyond them if need be, and ends at a resolution of 2**(1/4). The metric must
         start above 0 and never be negative: for a loss that does not, choose "gap".
     stay : float, optional
-        A run arrives at step T only if it keeps the accuracy up to step ``stay * T``, within the budget. Only T steps
-        are charged, and with 1 the first crossing counts. By default the factor is 1.25, and a run that ends sooner,
-        still accurate, has arrived too; the tables mark it as ``unconfirmed``. A method that ends its run because it has
-        converged keeps the accuracy. A run that diverges, or ends worse than it began, has not arrived.
+        A run arrives at step T only if it keeps the accuracy up to step ``stay * T``, within the budget, and does not
+        lose it in the next four steps. Only T steps are charged, and with 1 the first crossing counts.
+        By default the factor is 1.25, and a run that ends sooner, still accurate, has arrived too; the tables mark it as
+        ``unconfirmed``. A method that ends its run because it has converged keeps the accuracy. A run that diverges, or
+        ends worse than it began, has not arrived.
     mixed_penalties : bool
         Whether entries may have different l1 penalties. Each is tuned on its own loss, and the table ranks nothing.
     tune_by_arrival : bool
@@ -210,8 +211,8 @@ def compare(
     Warns
     -----
     UserWarning
-        If the default metric is not the distance because the minimiser is unknown, and if a tuned value stays at an
-        edge of its grid (the result's ``edges`` says which).
+        If the default metric is not the distance because the minimiser is unknown, if a tuned value stays at an
+        edge of its grid (the result's ``edges`` says which), and if all step sizes of an entry gave the same result.
 
     Examples
     --------

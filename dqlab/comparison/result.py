@@ -22,7 +22,7 @@ from ..lab.results import Sweep
 from . import choices
 from ._export import csv_files, export, result_files, script
 from ._export.folders import RECORD, stage_export
-from ._scores import arrivals, costs, metrics, other_metrics, placing, refutations
+from ._scores import arrivals, costs, metrics, other_metrics, placing, refutations, units
 from ._scores.references import share_reference
 from ._table import columns, terminal
 from .chart import COLUMN, PAGE, Chart, draw_charts
@@ -148,12 +148,14 @@ class Comparison:
             - ``left``: the geometric mean of the final value of the metric over the largest initial value of any entry,
               with its confidence interval ``low`` to ``high``.
             - ``wins``: the fraction of trials in which the method was the best.
-            - The median cost of reaching the accuracy or the target, infinite if most trials did not reach it.
+            - The median cost of reaching the accuracy or the target, infinite if most trials did not reach it. It is
+              in the unit of the budget, so ``bits to 0.001`` are the uplink bits of all workers.
             - ``unconfirmed``, as in `arrivals`, if there are such trials.
             - ``gap``, ``loss``, ``gradient_norm`` or your metric: the geometric mean of the final value itself.
             - The mean final value of every further metric; geometric for positive distances, gaps, losses and norms.
+            - The confidence interval of each of these, such as ``gap_low`` to ``gap_high``.
             - ``spent``, if the option ``steps`` ended a run before the budget did: the mean cost at the end.
-            - ``up_per_worker`` and ``down_per_worker``: the mean bits that a worker sent and received in the whole run.
+            - ``up_per_worker`` and ``down_per_worker``: a worker's mean uplink and downlink bits in the whole run.
             - ``stepsize``, if tuned or theoretical (then the median over trials); ``multiplier``, if tuned;
               ``theorem``, the source of a theoretical step size; and ``edge``, if a tuned value is the smallest or
               largest that was tried.
@@ -188,9 +190,9 @@ class Comparison:
             table = table.reindex([*table.index, *absent])
         columns.add_needed(table, frame, self.unit, self.accuracy, self.tune_by_arrival)
         if "left" in table and self._is_absolute():
-            scales = np.log10(frame["scale"]).groupby(frame["method"]).mean()
-            table[self.metric] = table["left"] * 10**scales
-        columns.add_ends(table, frame)
+            finals = frame.assign(final=frame["log_error"] + np.log10(frame["scale"]))
+            columns.add_metric(table, str(self.metric), finals, True, confidence)
+        columns.add_ends(table, frame, confidence)
         stepsizes = choices.list_stepsizes(self.settings, self.picks) | self.stepsizes
         columns.add_tuning(table, frame, stepsizes, self.multipliers, self.edges, self.settings)
         columns.add_remarks(table, frame, failed)
@@ -498,12 +500,17 @@ class Comparison:
         return export.experiment(self)
 
     def __repr__(self) -> str:
+        budget = f"{self.budget:g} {units.describe_unit(self.unit)}"
+        if self.downlink_weight not in (None, 1):
+            budget += f" (downlink weight {self.downlink_weight:g})"
         metric = f", metric {self.metric!r}" if self.metric else ""
-        return f"Comparison({len(self.entries)} methods, {self.budget:g} {self.unit}{metric})\n{self.write_table()}"
+        return f"Comparison({len(self.entries)} methods, {budget}{metric})\n{self.write_table()}"
 
-    def write_table(self) -> str:
+    def write_table(self, *, latex: bool = False) -> str:
         """The `table`, or with links the `standings`, as text of at most 100 columns, with plain headings.
 
         It also shows the bits per coordinate that a worker sends, in the steps in which it sends anything.
+        With `latex` it is a ``tabular`` of the final metrics, or with links of the seconds, each with its 95 % interval
+        in brackets, and of the bits in both directions.
         """
-        return terminal.fit_table(self, terminal.WIDTH, "{}()")
+        return terminal.write_latex(self) if latex else terminal.fit_table(self, terminal.WIDTH, "{}()")

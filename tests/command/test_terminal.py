@@ -33,7 +33,7 @@ def environment(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(
     ("links", "width", "expected"),
-    [("", 60, "table.csv also has"), ("[links]\nslow = { up = 1e3, compute = 0.1 }", 80, "Link: slow")],
+    [("", 60, "Downlink bits per worker"), ("[links]\nslow = { up = 1e3, compute = 0.1 }", 80, "Link: slow")],
     ids=["budget", "links"],
 )
 def test_the_table_fits_a_terminal(links, width, expected, tmp_path):
@@ -52,14 +52,14 @@ def test_the_table_fits_a_terminal(links, width, expected, tmp_path):
     assert process.returncode == 0
     assert max(map(len, text.splitlines())) <= width
     assert expected in text
-    assert "Bits per coordinate: " in text
+    assert "Bits sent per coordinate: " in text
 
 
 def test_a_pipe_gets_100_columns_and_no_legend(tmp_path):
     (tmp_path / "race.toml").write_text(EXPERIMENT)
     done = subprocess.run(COMMAND, capture_output=True, text=True, check=True)
     lines = done.stdout.splitlines()
-    assert "Bits per coordinate" in lines[0] and "Final test accuracy" in done.stdout
+    assert "Bits sent per coordinate" in lines[0] and "Final test accuracy" in done.stdout
     assert max(map(len, lines[:-1])) <= 100
     assert lines[-2].startswith("Metric: ")
     assert "Wins: " in done.stderr

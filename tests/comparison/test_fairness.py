@@ -203,6 +203,8 @@ def test_a_printed_comparison_is_narrow_and_tells_exact_messages_from_compressed
     compared = dq.compare(methods, build_workers(), 30, unit="steps", metric=["gap", "loss"], trials=3, progress=False)
     text = repr(compared)
     assert max(map(len, text.splitlines())) <= 100
-    assert all(heading in text for heading in ("Bits per coordinate", "Relative error", "Final gap", "Steps to 0.001"))
+    assert all(
+        heading in text for heading in ("Bits sent per coordinate", "Relative error", "Final gap", "Steps to 0.001")
+    )
     assert not re.search(r"\b(left|identical|nan|inf)\b", text)
     assert re.search(r"^rare +64 ", text, re.M) and re.search(r"^some +64 ", text, re.M)

@@ -46,7 +46,7 @@ def test_times_and_bits_are_those_of_runs_on_the_link(compared, link):
     entry, found = compared.entries[compared.picks[link]["local"].label], []
     for trial in range(4):
         run, gaps = run_trial(entry, TrialStream(0, trial), 128, link=LINKS[link])
-        t = next(t for t in range(len(gaps)) if (gaps[t : int(1.25 * t) + 1] <= 0.03).all())  # it must last
+        t = next(t for t in range(len(gaps)) if (gaps[t : max(int(1.25 * t), t + 4) + 1] <= 0.03).all())  # it must last
         found.append((np.log(run.seconds[t]), t, t * entry.method.local_steps, run.bits_up[t], run.bits_down[t]))
     row, means = compared.standings().loc[link, "local"], np.mean(found, axis=0)
     np.testing.assert_allclose([np.log(row.seconds), row.steps, row.gradients, row.uplink, row.downlink], means)

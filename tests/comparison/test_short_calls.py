@@ -30,7 +30,7 @@ def test_the_four_papers_race_under_their_names(tmp_path):
     assert result.metric == "gap" and sorted(table.index) == sorted(PAPERS)
     assert (table["left"] < 0.5).all() and (4 * table["up_per_worker"] <= 3000).all()
     printed = repr(result)
-    assert "Bits per coordinate" in printed and all(f"Chosen for {name}: " in printed for name in PAPERS)
+    assert "Bits sent per coordinate" in printed and all(f"Chosen for {name}: " in printed for name in PAPERS)
     assert repeat_script(result, tmp_path).table()["gap"].equals(table["gap"])
 
 

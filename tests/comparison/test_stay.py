@@ -23,7 +23,12 @@ METHODS = {"noisy": {"method": "SGD", "quantizer": "Float16", "batch": 16}}
         ("00001111", 2, None),
         ("0001", 1, 3),
         ("0000", 1, None),
-        ("0000100011101111", None, 8),
+        ("0000100011101111", None, 12),
+        ("0010000", None, None),
+        ("0010101011111", None, 8),
+        ("0010000", 1.25, None),
+        ("0111111", None, 1),
+        ("011", 2, 1),
         ("0000000011011111", None, 11),
         ("000000001", None, 8),
         ("000000001", 1.25, None),
@@ -101,6 +106,16 @@ def test_a_budget_of_bits_needs_the_accuracy_to_last(budget, stay, steps, unconf
         ]
         assert result.table()["bits to 0.1"]["mine"] == 64 * steps
         assert ("unconfirmed" in result.table()) == ("unconfirmed" in result.write_arrivals()) == bool(unconfirmed)
+
+
+@pytest.mark.parametrize(
+    ("errors", "steps", "unconfirmed"),
+    [([0.5, 0.05] + [0.5] * 10, np.inf, 0), ([0.0] * 12, 1, 0), ([0.5, 0.05], 2, 1)],
+    ids=["spike", "solved at once", "last step"],
+)
+def test_an_early_arrival_has_to_last_too(errors, steps, unconfirmed):
+    arrivals = race_script(errors, len(errors)).arrivals()
+    assert arrivals.loc["mine", ["steps", "unconfirmed"]].tolist() == [steps, unconfirmed]
 
 
 def test_links_have_the_same_default():

@@ -45,6 +45,25 @@ def test_a_grid_is_extended_downwards_while_no_value_makes_progress():
     assert tuned.stepsizes == {"gd": 0.125} and not tuned.edges
 
 
+def pass_threshold(x):
+    """A metric that is flat for small step sizes, as an accuracy is while a model predicts only the larger class."""
+    return 0.9 if 1.5 < x[1] < 2.5 else 0.6
+
+
+@pytest.mark.parametrize("grid", [[0.01, 0.02], [0.02, 0.01], [0.005, 0.01, 0.02]])
+def test_a_tie_at_an_edge_extends_the_grid(grid, recwarn):
+    compared = dq.compare(["gd"], PROBLEM, 20, metric=pass_threshold, higher_is_better=True, stepsizes=grid, **QUIET)
+    assert compared.table().pass_threshold["gd"] == 0.9 and not recwarn
+
+
+@pytest.mark.parametrize(("extend", "tried"), [(True, "from 3.90625e-09 to 0.000512"), (False, "from 1e-06 to 2e-06")])
+def test_a_metric_that_stays_flat_is_reported(extend, tried):
+    rules = {"metric": pass_threshold, "higher_is_better": True, "stepsizes": [1e-6, 2e-6], "extend": extend}
+    with pytest.warns(UserWarning, match=f"every stepsize of 'gd' {tried} gave the same result") as caught:
+        dq.compare(["gd"], PROBLEM, 20, **rules, **QUIET)
+    assert len(caught) == 1
+
+
 def test_extension_ends():
     with pytest.warns(UserWarning, match="the largest"):
         assert dq.compare(["gd"], PROBLEM, 3, stepsizes=[1e-4, 2e-4], extend=True, **QUIET).stepsizes == {"gd": 0.0512}

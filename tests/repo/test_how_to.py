@@ -50,15 +50,15 @@ def test_the_recipe_for_a_cluster_runs_as_a_script(tmp_path: Path) -> None:
 
 def test_the_intervals_of_the_latex_table_belong_to_its_gaps(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    (recipe,) = [text for heading, text in RECIPES.items() if "LaTeX" in heading]
+    (recipe,) = [text for heading, text in RECIPES.items() if "LaTeX table" in heading]
     script = {"__name__": "__main__"}
     run_examples(recipe, script)
-    assert (tmp_path / "gaps.tex").read_text(encoding="utf8") in recipe
+    table = script["result"].table()
     for name, runs in script["result"].sweep.frame.groupby("method"):
         assert runs["scale"].max() > 1.2 * runs["scale"].min(), "the trials must start at different gaps"
         logs = np.log([run.left[-1] * run.scale for run in runs.itertuples()])
         interval = np.exp(scipy.stats.ttest_1samp(logs, 0).confidence_interval(0.95))
-        np.testing.assert_allclose(script["gaps"].loc[name], [script["result"].table()["gap"][name], *interval])
+        np.testing.assert_allclose(table.loc[name, ["gap_low", "gap_high"]].tolist(), interval)
 
 
 def test_the_recipes_use_only_public_names() -> None:

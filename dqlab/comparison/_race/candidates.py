@@ -1,4 +1,4 @@
-"""A candidate of tuning is an entry with one value; `find_winner` ranks candidates at a fixed budget."""
+"""A candidate of tuning is an entry with one value; `list_winners` ranks candidates at a fixed budget."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import numpy as np
 
 from .._scores.arrivals import find_obstacle, list_arrivals
 from .._scores.metrics import score_runs
-from .._scores.ranking import rank
+from .._scores.ranking import find_best
 from .._scores.references import share_reference
 from ..entries import MULTIPLIER, Entry, set_option
 
@@ -37,7 +37,12 @@ class Candidate(NamedTuple):
 
 
 def find_winner(candidates: Sequence[Candidate], by_arrival: bool = False) -> int | None:
-    """The index of the candidate with the fewest failed trials, and then the best mean; None if all diverged or failed.
+    """The first of `list_winners`; None if there is none."""
+    return next(iter(list_winners(candidates, by_arrival)), None)
+
+
+def list_winners(candidates: Sequence[Candidate], by_arrival: bool = False) -> list[int]:
+    """The indices of the candidates with the fewest failed trials, and then the best mean; none if all diverged or failed.
 
     With `by_arrival`, the mean cost of reaching the accuracy counts before the mean of the final metric.
     """
@@ -45,7 +50,7 @@ def find_winner(candidates: Sequence[Candidate], by_arrival: bool = False) -> in
 
     frames = [one.rows.assign(method=str(index)) for index, one in enumerate(candidates) if not one.rows.empty]
     if not frames:
-        return None
+        return []
     frame = share_reference(pd.concat(frames, ignore_index=True))
     scores = average_trials(frame.assign(score=score_runs(frame)), "score")
     by_arrival = by_arrival and not find_obstacle(frame)
@@ -55,13 +60,14 @@ def find_winner(candidates: Sequence[Candidate], by_arrival: bool = False) -> in
     names = [str(index) for index in range(len(candidates))]
     finals = np.array([scores.get(name, math.inf) for name in names])
     if not np.isfinite(finals).any():
-        return None
+        return []
     failed = np.array([candidate.failed for candidate in candidates])
     finals[failed > failed[np.isfinite(finals)].min()] = math.inf
-    arrivals = np.array([costs.get(name, math.inf) for name in names])
+    arrivals = np.nan_to_num([costs.get(name, math.inf) for name in names], nan=math.inf, posinf=math.inf)
     if by_arrival:
         finals[arrivals > arrivals[np.isfinite(finals)].min()] = math.inf
-    return rank(finals, arrivals)[0]
+    is_best = find_best(finals)
+    return [int(index) for index in np.flatnonzero(is_best & (arrivals == arrivals[is_best].min()))]
 
 
 def average_trials(frame: pd.DataFrame, output: str) -> dict[str, float]:

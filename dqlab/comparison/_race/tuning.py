@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from pathlib import Path
-from typing import NamedTuple, Unpack
+from typing import NamedTuple, Unpack, cast
 
 import numpy as np
 
@@ -26,7 +26,7 @@ from ..entries import Entry, list_multipliers, uses_theory
 from ..entries.arguments import BackendOptions
 from ..entries.edges import LARGEST, SMALLEST, Edges, find_edges, report_edges
 from ..variants import Variant, group_variants, list_rivals
-from .candidates import Candidate, Value, find_winner, name_tuned_option, set_value
+from .candidates import Candidate, Value, find_winner, list_winners, name_tuned_option, set_value
 
 TRIALS = 3
 EXTENSIONS = 8  # the most values that are added to a grid; they run in turn, and the best may never leave the edge
@@ -49,7 +49,7 @@ class Search:
 
     It tunes the entries that list multipliers and, with `stepsizes`, all that do not ask for the theoretical step size
     and are not `fixed`; an entry also tries its value in `defaults`. With `extend`, a grid grows while its best
-    value is at an edge, or ends above the start. `common` has the other parameters of the sweep, and `seed` is that of
+    value, or one tied with it, is at an edge, or ends above the start. `common` has the other parameters of the sweep, and `seed` is that of
     the reported trials; tuning uses the next one.
     """
 
@@ -132,11 +132,37 @@ class Search:
         self.try_values(grids)
 
     def try_beyond(self, labels: list[str]) -> list[str]:
-        """Try one more value where the best is at an edge or has stalled; returns the entries that may move further."""
-        edges = self.find_edges() | dict.fromkeys(filter(self.has_stalled, labels), SMALLEST)
-        added = {label: [step_beyond(self.grids[label], edges[label])] for label in labels if label in edges}
+        """Try one more value beyond every open edge; returns the entries that may move further."""
+        edges = {label: self.list_open_edges(label) for label in labels}
+        added = {label: [step_beyond(self.grids[label], edge) for edge in own] for label, own in edges.items() if own}
         self.try_values(added)
         return list(added)
+
+    def list_open_edges(self, label: str) -> list[str]:
+        """The edges beyond which a better value may lie: those of the best value, and of the values tied with it."""
+        if self.has_stalled(label):
+            return [SMALLEST]
+        grid = {"value": self.grids[label]}
+        values = [self.best[label].value, *self.list_tied(label)]
+        return sorted({edge for value in values for edge in find_edges({"value": value}, grid).values()})
+
+    def list_tied(self, label: str) -> list[Value]:
+        """The values that are as good as the best, itself among them; none if all diverged or failed."""
+        candidates = list(self.candidates.get(label, {}).values())
+        return [candidates[index].value for index in list_winners(candidates, self.by_arrival)]
+
+    def report_flat(self, labels: Iterable[str]) -> set[str]:
+        """Warn of those among these entries whose values all gave the same result, and return them."""
+        flat = [label for label in labels if 1 < len(set(self.grids.get(label, ()))) == len(self.list_tied(label))]
+        for label in flat:
+            tried = cast(list[float], self.grids[label])
+            _checks.warn(
+                f"tuning: every {name_tuned_option(self.entries[label])} of {label!r} from {min(tried):g} to "
+                f"{max(tried):g} gave the same result, so the choice of {self.best[label].value:g} is arbitrary; "
+                "raise the budget, or tune by a metric that changes, such as the loss",
+                is_in_result=True,
+            )
+        return set(flat)
 
     def has_stalled(self, label: str) -> bool:
         """Whether even the best value ends above the start. Noise then picks it, so it may lie inside the grid."""
@@ -303,8 +329,9 @@ def tune_for_budget(variants: Mapping[str, Variant], search: Search) -> tuple[Tu
     for name, label in chosen.items():
         settings[name], edges[name] = search.describe(label, variants.get(label))
     can_extend = not search.extend and any(label in tuned.edges for label in chosen.values())
-    failing = search.report_failing_choices(chosen.values())
-    described = report_edges(edges, settings, can_extend, {name for name in chosen if chosen[name] in failing})
+    warned = search.report_failing_choices(chosen.values())
+    warned |= search.report_flat(label for label in chosen.values() if label not in warned)
+    described = report_edges(edges, settings, can_extend, {name for name in chosen if chosen[name] in warned})
     return tuned._replace(edges={chosen[name]: text for name, text in described.items()}), chosen
 
 

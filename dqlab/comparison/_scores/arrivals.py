@@ -9,18 +9,21 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from ..._support import _checks
+from ..latex import escape_latex, write_tabular
 from . import costs, metrics, refutations
 
 if TYPE_CHECKING:
     import pandas as pd
 
-HEADINGS = {"steps": "steps", "uplink": "uplink bits", "downlink": "downlink bits", "gradients": "gradients"}
-HEADINGS["samples"] = "total samples"
+HEADINGS = {
+    "steps": "steps",
+    "uplink": "uplink bits per worker",
+    "downlink": "downlink bits per worker",
+    "gradients": "gradients",
+    "samples": "total samples",
+}
 MISSED = "missed"
 UNKNOWN = "unknown"
-_TEX: dict[str, str | int | None] = {character: f"\\{character}" for character in "&%$#_{}"}
-_TEX |= {"\\": r"\textbackslash{}", "~": r"\textasciitilde{}", "^": r"\textasciicircum{}"}
-_TEX |= {"<": r"\textless{}", ">": r"\textgreater{}", "|": r"\textbar{}", "[": "{[}", "*": "{*}"}
 
 
 def mark_arrived(frame: pd.DataFrame, must_stay: bool) -> pd.Series:
@@ -118,9 +121,7 @@ def write_arrivals(table: pd.DataFrame, latex: bool) -> str:
             for row, text in zip(rows, [name, *map(form.format, table[name])], strict=True):
                 row.append(text)
     if latex:
-        head, *body = (" & ".join(cell.translate(str.maketrans(_TEX)) for cell in row) + r" \\" for row in rows)
-        begin = rf"\begin{{tabular}}{{l{'r' * (len(rows[0]) - 1)}}}"
-        return "\n".join([begin, r"\hline", head, r"\hline", *body, r"\hline", r"\end{tabular}"])
+        return write_tabular([list(map(escape_latex, row)) for row in rows])
     margin, *widths = (max(map(len, column)) for column in zip(*rows, strict=True))
     return "\n".join("  ".join([name.ljust(margin), *map(str.rjust, cells, widths)]) for name, *cells in rows)
 

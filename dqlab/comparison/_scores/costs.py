@@ -16,7 +16,6 @@ from ...algorithms._engine.false_costs import GIVE_SIZES, FalseCosts
 from ...algorithms._engine.ledger import accumulate
 from ...algorithms._engine.options.arguments import count_workers
 from ...algorithms._engine.options.horizons import Result
-from ...figures.confidence_bands import COSTS
 from ...protocols import Problem
 from . import units
 
@@ -33,6 +32,7 @@ AT_ARRIVAL = {
     "samples": "samples_to_arrival",
 }
 STAY = 1.25  # by default, the accuracy must last for this multiple of the steps that led to it
+LEAST_STAY = 4  # and for so many further steps, since a multiple of an early step adds none
 UNCONFIRMED = "unconfirmed"  # an output of every trial: whether it ended before its accuracy had lasted so long
 CONVERGED = "converged"  # an output of a trial whose method has ended the run itself
 RATE = "bits_per_coordinate"  # an output of a trial: what a worker sends in a step in which it sends anything
@@ -117,23 +117,32 @@ def note_arrival(
     spent = {"needed": cost} | {AT_ARRIVAL[name]: values for name, values in costs.items()}
     if arrival is None:
         return {**dict.fromkeys(spent, math.inf), UNCONFIRMED: False}
-    is_unconfirmed = bool(stay is None and not has_converged and steps[-1] + 1 <= STAY * steps[arrival])
+    is_unconfirmed = bool(not has_converged and steps[-1] + 1 <= find_window_end(steps[arrival], stay))
     return {**{name: float(values[arrival]) for name, values in spent.items()}, UNCONFIRMED: is_unconfirmed}
 
 
 def find_arrival(
     steps: np.ndarray, is_accurate: np.ndarray, stay: float | None, has_converged: bool = False
 ) -> int | None:
-    """The index of the first of the recorded `steps`, T, from which a run is accurate up to `stay` * T.
+    """The index of the first of the recorded `steps`, T, from which a run is accurate up to `find_window_end`.
 
-    With a given `stay`, the run must last that long. With the default, or if it has converged, it may end earlier
-    and still accurate.
+    With a given `stay`, the run must last up to `stay` * T. With the default, or if it has converged, it may end
+    earlier and still accurate.
     """
-    end = math.inf if stay is None or has_converged else steps[-1] + 1
-    failures = np.where(is_accurate, end, steps)
+    failures = np.where(is_accurate, math.inf, steps)
     next_failure = np.minimum.accumulate(failures[::-1])[::-1]
-    arrivals = np.flatnonzero(next_failure > (stay or STAY) * steps)
+    has_arrived = next_failure > find_window_end(steps, stay)
+    if stay is not None and not has_converged:
+        has_arrived &= steps[-1] + 1 > stay * steps
+    arrivals = np.flatnonzero(has_arrived)
     return int(arrivals[0]) if arrivals.size else None
+
+
+def find_window_end(steps: np.ndarray, stay: float | None) -> np.ndarray:
+    """The last step at which a run that arrives at each of these steps must be accurate."""
+    if stay == 1:  # the first crossing counts
+        return steps
+    return np.maximum((stay or STAY) * steps, steps + LEAST_STAY)
 
 
 def check_stay(stay: float | None) -> float | None:
@@ -182,4 +191,4 @@ def describe_axis(against: str, weight: float | None) -> tuple[str, str]:
     """The unit whose ticks suit this cost, and its label."""
     if against in ("uplink", "downlink"):
         return UPLINK, f"{against} bits per worker"
-    return against, units.label_cost(against, weight) if against == units.TOTAL else COSTS[against]
+    return against, units.label_cost(against, weight if against == units.TOTAL else None)

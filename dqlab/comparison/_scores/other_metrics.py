@@ -25,12 +25,3 @@ def select_other(frame: pd.DataFrame, name: str) -> tuple[pd.DataFrame, Quantity
     title = TITLES.get(name, name.replace("_", " ")).removeprefix("relative ")
     start = float(np.median([history[0] for history in histories]))
     return frame.assign(left=histories, scale=1.0), Quantity(title, start, is_logarithmic, bool(has_risen))
-
-
-def average_finals(frame: pd.DataFrame, name: str) -> pd.Series:
-    """The mean final value by method, as its curve shows it; NaN if a trial diverged."""
-    selected, quantity = select_other(frame, name)
-    finals = selected["left"].map(lambda history: history[-1]).groupby(frame["method"])
-    if quantity.logarithmic:
-        return finals.agg(lambda values: np.exp(np.log(values).mean(skipna=False)))
-    return finals.agg(lambda values: values.mean(skipna=False))

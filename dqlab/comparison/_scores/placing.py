@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 import numpy as np
 
 from ...algorithms._engine.budget import ROUNDING
-from . import arrivals, metrics, ranking
+from . import arrivals, metrics, ranking, units
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -101,7 +101,8 @@ def describe_ends(
     frame: pd.DataFrame, table: pd.DataFrame, ends: pd.Series, title: str, unranked: str, by_arrival: bool
 ) -> str:
     """The table in a sentence or two; `ends` has the final values as text, and `unranked` says why there is no order."""
-    budget, unit = frame[["budget", "unit"]].iloc[0]
+    budget = frame["budget"].iloc[0]
+    unit = units.describe_unit(frame["unit"].iloc[0])
     is_cut = mark_cut(frame).groupby(frame["method"]).any()
     needed = arrivals.list_arrivals(frame).groupby(frame["method"]).median() if by_arrival else {}
     ranked: list[str] = []

@@ -15,6 +15,16 @@ from ...problems.weights import read_sizes
 from ...protocols import Problem
 
 TOTAL = "total bits per worker"
+WHOSE = {
+    "bits": "uplink bits of all workers",
+    "bits per worker": "uplink bits per worker",
+    TOTAL: "uplink and downlink bits per worker",
+}
+
+
+def describe_unit(unit: str) -> str:
+    """The unit after a number; bits say whose they are."""
+    return WHOSE.get(unit, unit)
 
 
 def check_weight(weight: float | None, unit: str) -> float | None:
@@ -28,6 +38,8 @@ def check_weight(weight: float | None, unit: str) -> float | None:
 
 def label_cost(unit: str, weight: float | None) -> str:
     """The label of an axis in this unit."""
+    if unit == "bits":
+        return WHOSE[unit]
     if weight is None or weight == 1:
         return COSTS[unit]
     return f"bits per worker, uplink + {weight:g} \N{MULTIPLICATION SIGN} downlink"

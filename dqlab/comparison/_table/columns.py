@@ -39,10 +39,24 @@ def add_needed(table: pd.DataFrame, frame: pd.DataFrame, unit: str, accuracy: fl
             table[costs.UNCONFIRMED] = unconfirmed
 
 
-def add_ends(table: pd.DataFrame, frame: pd.DataFrame) -> None:
+def add_metric(table: pd.DataFrame, name: str, trials: pd.DataFrame, is_logarithmic: bool, confidence: float) -> None:
+    """Add the mean of the trials' ``final`` values and its interval; with `is_logarithmic`, they are decimal logarithms."""
+    means = Sweep(trials, {"parameters": ["method"]}, []).summary("method", "final", confidence).set_index("method")[["mean", "low", "high"]]
+    table[list_estimate(name)] = 10**means if is_logarithmic else means
+
+
+def list_estimate(name: str) -> list[str]:
+    """The columns of a metric and of its interval."""
+    return [name, f"{name}_low", f"{name}_high"]
+
+
+def add_ends(table: pd.DataFrame, frame: pd.DataFrame, confidence: float) -> None:
     """Add the further metrics, and what the runs have spent at their ends."""
     for name in other_metrics.list_others(frame):
-        table[name] = other_metrics.average_finals(frame, name)
+        selected, quantity = other_metrics.select_other(frame, name)
+        finals = selected["left"].map(lambda history: history[-1])
+        trials = frame.assign(final=np.log10(finals) if quantity.logarithmic else finals)
+        add_metric(table, name, trials, quantity.logarithmic, confidence)
     if placing.mark_cut(frame).any():
         table["spent"] = placing.list_spent(frame).groupby(frame["method"]).mean()
     for column in frame.columns.intersection(TRAFFIC):  # earlier releases did not store them

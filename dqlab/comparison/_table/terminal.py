@@ -9,8 +9,10 @@ from typing import TYPE_CHECKING, Protocol
 
 from .. import choices
 from .._race import model_metrics
-from .._scores import costs, metrics, other_metrics
+from .._scores import costs, metrics, other_metrics, units
 from .._scores.arrivals import write_cost
+from ..latex import escape_latex, write_number, write_tabular
+from .columns import list_estimate
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -20,24 +22,23 @@ if TYPE_CHECKING:
 
 WIDTH = 100  # outside a terminal
 # Columns that a narrow table leaves out, the least useful first.
-OPTIONAL = (
-    "encode", "compute", "theorem", "down_per_worker", "downlink", "gradients", "rounds", "up_per_worker", "uplink",
-    "steps",
-)  # fmt: skip
+OPTIONAL = ("encode", "compute", "theorem", "gradients", "rounds", "steps")
 INTERVAL = "95 % interval"
 # The other headings are the names of the columns, with a capital.
 HEADINGS = {
     "left": "Relative error",
     "low": INTERVAL,
-    "up_per_worker": "Bits sent per worker",
-    "down_per_worker": "Bits received per worker",
-    "uplink": "Uplink bits",
-    "downlink": "Downlink bits",
+    costs.RATE: "Bits sent per coordinate",
+    "up_per_worker": "Uplink bits per worker",
+    "down_per_worker": "Downlink bits per worker",
+    "uplink": "Uplink bits of all workers",
+    "downlink": "Downlink bits of the server",
     "stepsize": "Step size",
     "edge": "Edge of the grid",
     "failed": "Failed trials",
 }
-COUNTS = ("up_per_worker", "down_per_worker", "uplink", "downlink", "steps", "rounds", "gradients", "spent")
+TRAFFIC = ("up_per_worker", "down_per_worker", "uplink", "downlink")
+COUNTS = (*TRAFFIC, "steps", "rounds", "gradients", "spent")
 GAP = "  "  # between columns
 
 
@@ -104,19 +105,59 @@ def write_cells(compared: Comparison) -> pd.DataFrame:
         write = choose_format(name)
         cells[name] = [one if isinstance(one, str) else "" if math.isnan(one) else write(one) for one in table[name]]
     cells["low"] = list(map(write_interval, table["low"], table["high"]))
+    for name in list_metrics(compared):
+        _, low, high = list_estimate(name)
+        if low in table:
+            intervals = map(write_interval, table[low], table[high])
+            cells[name] = list(map(add_interval, cells[name], intervals))
+            cells = cells.drop(columns=[low, high])
     return cells.loc[:, (cells != "").any()]
 
 
-def write_interval(low: float, high: float) -> str:
+def list_metrics(compared: Comparison) -> list[str]:
+    return [str(compared.metric), *other_metrics.list_others(compared.sweep.frame)]
+
+
+def add_interval(value: str, interval: str) -> str:
+    return f"{value} ({interval})" if interval else value
+
+
+def write_latex(compared: Comparison) -> str:
+    """The results with their intervals, the bits in both directions, and what went wrong, as a ``tabular``."""
+    table = compared.standings() if compared.picks else compared.table()
+    cells = write_cells(compared)
+    names = [": ".join(name) if compared.picks else name for name in table.index]
+    columns = [list(map(escape_latex, ["Link: method" if compared.picks else "Method", *names]))]
+    estimates = [list_estimate(name) for name in list_metrics(compared) if f"{name}_low" in table]
+    main = table.columns[table.columns.get_loc("low") - 1]
+    if main != "left" or f"{compared.metric}_low" not in table:
+        estimates.insert(0, [main, "low", "high"])
+    for estimate in estimates:
+        texts = [
+            add_interval(write_number(mean), write_interval(low, high, write_number))
+            for mean, low, high in table[estimate].to_numpy(float)
+        ]
+        columns.append([escape_latex(name_column(compared, estimate[0])), *texts])
+    for name in cells.columns.intersection([*TRAFFIC, "verdict", "failed", "warning"]):
+        columns.append(list(map(escape_latex, [name_column(compared, name), *cells[name]])))
+    return write_tabular(list(zip(*columns, strict=True)))
+
+
+def write_interval(low: float, high: float, write: Callable[[float], str] = "{:.3g}".format) -> str:
     """Nothing if it has no width, or no ends."""
     if not math.isfinite(high - low) or math.isclose(low, high):
         return ""
-    return f"{low:.3g} to {high:.3g}"
+    return f"{write(low)} to {write(high)}"
 
 
 def name_column(compared: Comparison, name: str) -> str:
-    if name == compared.metric or name in other_metrics.list_others(compared.sweep.frame):
+    if name in list_metrics(compared):
         return f"Final {name.replace('_', ' ')}"
+    unit = units.describe_unit(compared.unit)
+    if name == "spent":
+        return f"Spent {unit}"
+    if name.startswith(f"{compared.unit} to "):
+        return unit.capitalize() + name.removeprefix(compared.unit)
     return HEADINGS.get(name) or name.replace("_", " ").capitalize()
 
 
@@ -128,6 +169,13 @@ def list_notes(compared: Comparison) -> list[str]:
     if "chosen" in compared.sweep.frame:
         first = compared.sweep.frame.dropna(subset="chosen").groupby("method", sort=False)["chosen"].first()
         notes += [f"Chosen for {name}: {text}." for name, text in first.items()]
+    frame = compared.sweep.frame
+    if "down_per_worker" in frame:
+        has_downlink = frame.groupby("method", sort=False)["down_per_worker"].any()
+        is_serverless = ~has_downlink & frame.groupby("method", sort=False)["up_per_worker"].any()
+        if is_serverless.any():
+            names = "; ".join(is_serverless.index[is_serverless])
+            notes.append(f"Without a server, what nodes send to their neighbours counts as uplink: {names}.")
     identical = metrics.mark_identical(compared.sweep.frame)
     if identical.any():
         names = "every method" if identical.all() else "; ".join(identical.index[identical])

@@ -47,17 +47,17 @@ def report_edges(
     edges: Mapping[str, Edges],
     settings: Mapping[str, Mapping[str, object]],
     can_extend: bool,
-    failing: Collection[str] = (),
+    warned: Collection[str] = (),
 ) -> dict[str, str]:
     """Warn once of the edges of all methods, and return their descriptions; `settings` has the chosen values.
 
-    The `failing` methods get no warning: their chosen value has failed, so the values beyond it are no remedy.
+    The methods in `warned` have had a more specific warning, and get no second one.
     """
     listed = [
         f"{name}: {key}={settings[name][key]:g}, the {edge}"
         for name, own in edges.items()
         for key, edge in own.items()
-        if name not in failing
+        if name not in warned
     ]
     if listed:
         remedy = (
