@@ -100,7 +100,7 @@ def read_start(constants: Constants, given: Given) -> np.ndarray:
 
 def bound_distance(constants: Constants, given: Given) -> float | None:
     """D for a problem that does not know its minimiser: strong convexity gives |x0 - x*| <= |grad f(x0)| / mu."""
-    is_planned = given.get("ranges") is None or callable(given["ranges"])
+    is_planned = given.get("ranges") is None or callable(given["ranges"]) or is_word(given["ranges"], "theory")
     if not is_planned or read_minimiser(constants.problem).size or constants.convexity != "strongly convex":
         return None
     return float(np.linalg.norm(gradient(constants.problem, read_start(constants, given)))) / constants.mu

@@ -14,11 +14,12 @@ from ._engine.execution import execute
 from ._engine.method import method, transmit
 from ._engine.options.fields import Scheduled
 from ._engine.options.parameters import check_schedule, refuse_zero_step
+from ._engine.options.preparation import is_word
 from ._engine.run import algorithm, curvatures, describe_low_rate, start
 from ._engine.traits import Traits
 from .coordinate_ranges import execute_by_coordinate, needs_coordinate_ranges
 from .defaults import BITS, bound_distance, rescue_ranges, step_without_mu
-from .ranges import contraction, dq_gd_ranges, ef_gd_ranges, gd_path, nq_gd_ranges, own_norm_ranges
+from .ranges import contraction, dq_gd_ranges, ef_gd_ranges, gd_path, nq_gd_ranges, own_norm_ranges, theorem_ranges
 
 
 @method
@@ -203,7 +204,7 @@ def dq_gd(
         eta; 2 / (L + mu), equation (20), unless given. An array runs Algorithm 5.
     ranges : array, shape (steps,), or function, optional
         Dynamic ranges r_t > 0, or a function of (problem, quantizer, D, stepsizes) that returns them; those of Theorem III.1, equation
-        (22) from t = 0, unless given. With `own_norm_ranges` a scalar quantizer needs no more bits per coordinate in many dimensions
+        (22) from t = 0, unless given or with ``"theory"``. With `own_norm_ranges` a scalar quantizer needs no more bits per coordinate in many dimensions
         than in one. That is the default for `InTurns`, which then has one range per coordinate; ``run.ranges`` has the largest.
     seed : int
         Seed of the encoder's randomness.
@@ -221,6 +222,7 @@ def dq_gd(
     >>> bool(run.contraction_factor() < 0.83), bool((run.inputs <= run.ranges).all())
     (True, True)
     """
+    ranges = theorem_ranges if is_word(ranges, "theory") else ranges
     steps, x0, D = start(problem, quantizer, steps, x0, D, ranges)
     stepsize, stepsizes = _stepsizes(problem, stepsize, steps)
     refuse_zero_step(stepsizes, "dq_gd")

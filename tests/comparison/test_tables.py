@@ -31,7 +31,9 @@ def test_every_number_of_bits_says_whose_they_are(unit):
     xlabel = result.figure().axes[0].get_xlabel()
     latex = [result.write_table(latex=True), result.write_arrivals(latex=True)]
     for text in (repr(result), result.words(), result.write_arrivals(), *latex, xlabel):
-        unexplained = re.sub(r"(up|down)link bits (per worker|of all workers)|bits sent per coordinate", "", text.lower())
+        unexplained = re.sub(
+            r"(up|down)link bits (per worker|of all workers)|bits sent per coordinate", "", text.lower()
+        )
         assert "bits" not in unexplained.replace("bits per worker, uplink + downlink", "").replace("bits per\n", "")
     for text in (repr(result), *latex):
         assert "downlink bits per worker" in text.lower()

@@ -90,6 +90,62 @@ def test_the_drawings_take_a_users_quantizer(monkeypatch):
     assert get_triangles(lin.draw_figure4(kappa=2, quantizer=round_down), "^")[0] == pytest.approx(4)
 
 
+@dq.method(compiled=False)
+class MyDQGD(NamedTuple):
+    stepsize: float
+
+    def first(self, problem, x0):
+        return x0, np.zeros_like(x0)
+
+    def step(self, problem, t, state, wire):
+        x, error = state
+        u = dq.problems.gradient(problem, x + self.stepsize * error) - error
+        sent = dq.transmit(wire, t, u)
+        return x - self.stepsize * sent, sent - u
+
+
+@pytest.mark.parametrize("rule", ["theory", dq.algorithms.own_norm_ranges, lambda problem, q, D, etas: 9 * D + etas])
+@pytest.mark.parametrize(
+    "options", [{"steps": 20}, {"budget_bits": 250, "D": 7.0, "x0": np.ones(4)}, {"steps": 9, "stepsize": 0.05}]
+)
+def test_a_class_takes_the_rules_for_ranges_that_dq_gd_takes(rule, options):
+    problem = dq.problems.random_spectrum(5.0, dq.stream(0, "problem"), n=4)
+    options = {"ranges": rule, "stepsize": 2 / (problem.L + problem.mu)} | options
+    mine, theirs = (dq.run(one, problem, dq.quantizers.UniformScalar(8), **options) for one in (MyDQGD, "DQ-GD"))
+    assert mine.ranges.tolist() == theirs.ranges.tolist()
+    assert mine.distance == pytest.approx(theirs.distance, rel=1e-9)
+
+
+@pytest.mark.parametrize(("compute", "source"), [(lin.figure3, 9), (lin.figure3_data, np.diag([1.0, 2.0, 3.0]))])
+def test_a_users_methods_are_run_and_drawn_beside_the_converses(compute, source):
+    own_norm = {"ranges": dq.algorithms.own_norm_ranges}
+    methods = {"copy": MyDQGD, "mine": (MyDQGD, own_norm), "theirs": ("DQ-GD", own_norm)}
+    result = compute(source, [1, 4], instances=2, methods=methods, progress=False)
+    factors = result.frame.pivot(index=["trial", "rate"], columns="algorithm", values="factor")
+    assert factors["copy"].tolist() == pytest.approx(factors["DQ-GD"].tolist(), abs=1e-3)
+    assert factors["mine"].tolist() == pytest.approx(factors["theirs"].tolist(), abs=1e-3)
+    assert (factors["mine"] < 0.85).all() and factors["copy"][0, 1] > 1
+
+    figure = lin.draw_figure3(result)
+    assert get_curve(figure, "mine")[1] == pytest.approx(factors["mine"].groupby("rate").mean())
+    ends = [line.get_ydata()[[0, -1]].tolist() for line in figure.axes[0].lines if len(line.get_ydata()) == 161]
+    assert ends[-2:] == [pytest.approx([0.8, 0.8]), pytest.approx([0.5, 0.5])]
+
+
+@pytest.mark.parametrize(
+    ("methods", "message"),
+    [
+        (MyDQGD, "expected a list or a dict"),
+        (["DQ-GD"], "already has 'DQ-GD'"),
+        ([(MyDQGD, None, {})], r"\(method, options\)"),
+        ([(MyDQGD, {"steps": 5})], "sets steps"),
+    ],
+)
+def test_wrong_methods_are_named(methods, message):
+    with pytest.raises((TypeError, ValueError), match=f"^methods: .*{message}"):
+        lin.figure3(10, [5], methods=methods, **SMALL)
+
+
 def test_a_covering_radius_is_computed_once_per_rate(monkeypatch):
     calls = []
     exact = covering.relative_radius

@@ -174,7 +174,8 @@ def run(
           default with `dqlab.problems.from_module`;
         - ``batch``, a number of samples: `dqlab.problems.worker_gradient` then returns the gradient of a fresh minibatch,
           drawn with replacement. ``"full"``, the default, is the exact gradient;
-        - ``ranges``, r_t for every step, shape (steps,) or (steps, workers): a quantizer of the unit ball covers a ball of this radius;
+        - ``ranges``, r_t for every step, shape (steps,) or (steps, workers): a quantizer of the unit ball covers a ball of this radius.
+          Or a rule of `dqlab.algorithms.dq_gd`, with its ``D``: ``"theory"``, or a function such as `dqlab.algorithms.own_norm_ranges`;
         - ``link``, a `dqlab.clock.Link` or `dqlab.clock.Clock` for the seconds that a step takes;
         - ``downlink``, the quantizer of `dqlab.broadcast`;
         - ``mixing``, a `dqlab.networks.Mixing`: workers are nodes of a graph, with a row of the iterate each (see

@@ -41,7 +41,11 @@ def add_needed(table: pd.DataFrame, frame: pd.DataFrame, unit: str, accuracy: fl
 
 def add_metric(table: pd.DataFrame, name: str, trials: pd.DataFrame, is_logarithmic: bool, confidence: float) -> None:
     """Add the mean of the trials' ``final`` values and its interval; with `is_logarithmic`, they are decimal logarithms."""
-    means = Sweep(trials, {"parameters": ["method"]}, []).summary("method", "final", confidence).set_index("method")[["mean", "low", "high"]]
+    means = (
+        Sweep(trials, {"parameters": ["method"]}, [])
+        .summary("method", "final", confidence)
+        .set_index("method")[["mean", "low", "high"]]
+    )
     table[list_estimate(name)] = 10**means if is_logarithmic else means
 
 

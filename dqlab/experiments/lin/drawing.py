@@ -14,6 +14,7 @@ from ...lab import Sweep
 from ...theory import lin as theory
 from .gradient_descent import figure3
 from .momentum import NAMES, figure4, transitions
+from .own_methods import PAPERS
 from .quantizer_family import QuantizerFactory
 
 if TYPE_CHECKING:
@@ -26,7 +27,6 @@ FIGURE3_RATES = np.arange(2, 11.01, 0.5)
 FIGURE4_INSTANCES = 8
 FIGURE4_RATES = np.log2([6, 8, 10, 12, 14, 16, 20, 24, 28, 32, 40, 48, 64, 96, 128, 256])
 
-FIGURE3_METHODS = ("GD", "NQ-GD", "DQ-GD")
 BOUND_POINTS = 161  # enough for a sharp bend
 KAPPA_TOLERANCE = 1e-3  # relative: a matrix's own condition number may be typed with four digits
 
@@ -36,7 +36,10 @@ def draw_figure3(
 ) -> Figure:
     """Draw Figure 3 of Lin et al.: the contraction factors of GD, NQ-GD and DQ-GD against the rate.
 
-    Points are means with 95 % bands, and dotted lines are the bounds. Both are clipped at 1.
+    Points are means with 95 % bands, and dotted lines are the bounds. Both are clipped at 1. The converse
+    max(sigma_GD, 2**-R) is the least factor that DQ-GD can guarantee with any quantizer. If `result` has your methods,
+    they are drawn too, with the converse max(sigma_HB, 2**-R) for gradient methods that use all of the past. A converse
+    is about the worst problem, so a mean over random ones may lie below it.
 
     Without `result`, it runs 12 Gaussian matrices with 64 columns. The paper averages 500 instances, of Gaussian matrices
     whose size and condition number its text does not give, and of the matrix ash331, which is a download::
@@ -71,11 +74,12 @@ def draw_figure3(
     'contraction factor, κ = 10'
     """
     result = _compute_if_missing(result, kappa, quantizer, figure3, FIGURE3_RATES, FIGURE3_INSTANCES)
-    _check_result(result, FIGURE3_METHODS, "figure3")
+    _check_result(result, PAPERS, "figure3")
     kappa = _select_kappa(result, kappa)
     means = result.summary(by=["kappa", "algorithm", "rate"], value="factor")
     means = means[means.kappa == kappa].sort_values("rate")
-    measured = {name: means[means.algorithm == name][["mean", "low", "high"]].to_numpy().T for name in FIGURE3_METHODS}
+    names = result.frame["algorithm"].unique()
+    measured = {name: means[means.algorithm == name][["mean", "low", "high"]].to_numpy().T for name in names}
 
     efficiency = result.frame.groupby("rate")["rho"].first()
     rates = np.linspace(means.rate.min(), means.rate.max(), BOUND_POINTS)
@@ -84,7 +88,10 @@ def draw_figure3(
         "GD": (rates, np.full(rates.size, theory.gd_contraction_factor(kappa))),
         "NQ-GD": (rates, theory.nq_gd_contraction_factor(kappa, rates, rho)),
         "DQ-GD": (rates, theory.dq_gd_contraction_factor(kappa, rates, rho)),
+        "converse for DQ-GD": (rates, theory.converse_contraction_factor(kappa, rates)),
     }
+    if len(names) > len(PAPERS):
+        bounds["converse with memory"] = (rates, theory.converse_gradient_method_factor(kappa, rates))
     title = f"contraction factor, κ = {kappa:.4g}"
     return figures.rate_curve(means.rate.unique(), measured, theory=bounds, ylabel=title, xlabel="bits per coordinate")
 

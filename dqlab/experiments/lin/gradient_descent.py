@@ -8,6 +8,7 @@ from ...algorithms import dq_gd, gd, nq_gd
 from ...algorithms._engine.assumptions import silence_findings
 from ...algorithms.ranges import dq_gd_ranges, nq_gd_ranges
 from ...theory import lin as theory
+from .own_methods import read_methods, run_own
 from .protocol import on_a_matrix, on_random_matrices, row, run_length
 from .quantizer_family import build_family
 
@@ -24,6 +25,7 @@ def figure3(
     jobs=None,
     progress=True,
     quantizer=None,
+    methods=None,
 ):
     """Figure 3, random matrices: empirical contraction factors of GD, NQ-GD and DQ-GD, and their bounds.
 
@@ -49,6 +51,11 @@ def figure3(
         same rate, the first is used. Ranges and bounds use its :func:`dqlab.quantizers.covering_radius`. Give your class a
         method of that name if you can: otherwise a search estimates it from below, which takes seconds per rate, and the
         bounds are not guaranteed.
+    methods : list or dict, optional
+        Further methods as :func:`dqlab.run` takes them, each alone or as ``(method, options)``; a dict names them. They
+        run on the same instances and quantizers, for as many steps as DQ-GD. A class gets DQ-GD's ranges and step size
+        2 / (L + mu), unless it has a default or the options give others, as in
+        ``{"mine": (MyMethod, {"ranges": dq.algorithms.own_norm_ranges})}``. Their ``bound`` is NaN.
 
     Returns
     -------
@@ -74,17 +81,20 @@ def figure3(
     """
     options = dict(seed=seed, store=store, backend=backend, jobs=jobs, progress=progress)
     build = functools.partial(build_family, factory=quantizer)
-    return on_random_matrices(_measure, kappa, rates, instances, n, m, build=build, **options)
+    measure = functools.partial(_measure, methods=read_methods(methods))
+    return on_random_matrices(measure, kappa, rates, instances, n, m, build=build, **options)
 
 
-def figure3_data(A, rates, instances=500, seed=0, store=None, backend=None, jobs=None, progress=True, quantizer=None):
+def figure3_data(
+    A, rates, instances=500, seed=0, store=None, backend=None, jobs=None, progress=True, quantizer=None, methods=None
+):
     """Figure 3, a given matrix: the same measurements as :func:`figure3` on instances (y, x_0) of one A.
 
     Parameters
     ----------
     A : array or scipy.sparse matrix, shape (m, n)
         Full column rank; ``dqlab.data.load("ash331").X`` in the paper.
-    rates, instances, seed, store, backend, jobs, progress, quantizer
+    rates, instances, seed, store, backend, jobs, progress, quantizer, methods
         See :func:`figure3`.
 
     Returns
@@ -102,10 +112,11 @@ def figure3_data(A, rates, instances=500, seed=0, store=None, backend=None, jobs
     """
     options = dict(seed=seed, store=store, backend=backend, jobs=jobs, progress=progress)
     build = functools.partial(build_family, factory=quantizer)
-    return on_a_matrix(_measure, A, rates, instances, build=build, **options)
+    measure = functools.partial(_measure, methods=read_methods(methods))
+    return on_a_matrix(measure, A, rates, instances, build=build, **options)
 
 
-def _measure(problem, x0, family):
+def _measure(problem, x0, family, methods):
     """One instance: a row for every quantizer and every algorithm."""
     D = float(np.linalg.norm(x0 - problem.minimiser))
     stepsize = 2 / (problem.L + problem.mu)
@@ -129,5 +140,8 @@ def _measure(problem, x0, family):
                 nq_gd(problem, quantizer, x0=x0, steps=nq_steps, ranges=nq_ranges, record=()),
                 dq_gd(problem, quantizer, x0=x0, steps=dq_steps, ranges=dq_ranges, record=()),
             ]
+            own_runs = {own.name: run_own(own, problem, quantizer, x0, dq_ranges) for own in methods}
         rows += [row(run, member, bounds[run.name]) | {"rho": member.efficiency} for run in runs]
+        for name, run in own_runs.items():
+            rows.append(row(run, member, np.nan) | {"algorithm": name, "rho": member.efficiency})
     return rows

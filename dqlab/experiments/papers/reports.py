@@ -34,7 +34,7 @@ class Report(NamedTuple):
 
 
 def report_factors(gaussian: Sweep, ash331: Sweep) -> Report:
-    marks = "Points are mean contraction factors, and dotted lines are the bounds."
+    marks = "Points are mean contraction factors, dotted lines are the bounds, and the grey line is the converse."
     pictures = {
         "-gaussian": Picture(partial(lin.draw_figure3, gaussian), f"Gaussian matrices. {marks}"),
         "-ash331": Picture(partial(lin.draw_figure3, ash331), f"The matrix ash331. {marks}"),

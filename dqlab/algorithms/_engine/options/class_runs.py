@@ -42,12 +42,14 @@ from .horizons import Result, search_horizon
 from .parameters import check_schedule, refuse_zero_step
 from .per_step import cut_schedules, drop_later_marks, expect_messages
 from .preparation import apply_batch, check_batch_used, prepare
+from .range_rules import is_rule, plan_ranges
 from .setting import Setting
 from .work import apply_work, read_work
 
 OF_CLASSES = (
     "x0",
     "ranges",
+    "D",
     "record",
     "metrics",
     "link",
@@ -87,6 +89,7 @@ def run_class(
     # On a graph the seconds depend on who waits for whom, which is worked out after the run.
     can_stop = budget.prices is not None or options.get("mixing") is None
     can_stop &= options.get("work") is None  # the batches are drawn for a known number of steps
+    can_stop &= not is_rule(options.get("ranges"))
 
     def attempt(steps: int) -> Result:
         own = drop_later_marks(controls, steps)._replace(budget=budget if can_stop else UNLIMITED)
@@ -125,7 +128,7 @@ def run_once(
 ) -> Result:
     name = given_name(type(method))
     setting = build_setting(problem, quantizers, steps, seed, controls, options)
-    ranges = spread_ranges(options.get("ranges"), steps, len(quantizers))
+    ranges = spread_ranges(plan_ranges(method, problem, quantizers, steps, options), steps, len(quantizers))
     if ranges is not None:
         enter_radii(setting.wire, quantizers)
         setting = setting._replace(ranges=np.array(ranges.reshape(len(ranges), -1), order="C"))
