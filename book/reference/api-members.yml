@@ -28,7 +28,7 @@ members:
   dqlab.clock.Clock: [seconds]
   dqlab.clock.Link: [seconds]
   dqlab.clock.PeerLink: [seconds]
-  dqlab.comparison.Comparison: [table, write_table, arrivals, write_arrivals, standings, plot, figure, curves, export, code, toml, save, read]
+  dqlab.comparison.Comparison: [table, write_table, arrivals, write_arrivals, standings, run, plot, figure, curves, export, code, toml, save, read]
   dqlab.comparison.Distortion: [table, plot, figure, export, code, words]
   dqlab.coursework.Reader: [read, left]
   dqlab.coursework.Student: [stream]

@@ -137,12 +137,14 @@ def compare(
         stochastic oracles and with a penalty (the loss if f is declared nonconvex), the distance if the minimiser is known,
         and otherwise the gap if f* is known, or else the loss. The result's ``metric`` says which.
         For an oracle without a certified minimum, the loss replaces the gap.
-        "test_accuracy" is that of a linear classifier on the ``holdout`` of a problem given as a dict; it cannot be
-        first if anything is tuned. "zeros" is the fraction of weights that are exactly 0. For both, higher is better.
+        "test_accuracy" is that of a linear classifier on the ``holdout`` of a problem given as a dict.
+        "zeros" is the fraction of weights that are exactly 0. For both, higher is better.
         A function of the iterate, such as an accuracy, is evaluated at every step if it has a `target`; otherwise at
         the first 100 steps, and then at steps 2 % apart. The option ``record`` overrides both.
         Of several metrics, the first tunes and ranks. The others are evaluated in the reported trials only, and are
         columns of the table; ``figure(metric=name)`` draws one. A dict names your functions.
+        Tuning never sees "test_accuracy" or the rows of an estimator's ``as_metric``: if such a metric is first, it
+        ranks, and the training loss tunes.
     higher_is_better : bool, optional
         The direction of such a function. Without it lower is better, unless the function rises in all runs whose
         training loss falls: that is an error.
@@ -325,6 +327,7 @@ def report_trials(request: Request, chosen: dict[str, Any], result: Sweep) -> Co
         stay=rules.stay,
         _functions={name: one for name, one in name_metrics(rules.metric).items() if callable(one)},
         _rows=request.problem.rows,
+        _parameters=request.reported,
         **chosen,
     )
 

@@ -102,7 +102,8 @@ def read_request(
     refuse_ignored_in(built.source, *entries.values())
     if _can_draw(example):
         _check_draws(built.source, entries, example(), rules)
-    if name == "test_accuracy" and own_metric is not None and isinstance(own_metric.function, model_metrics.Accuracy):
+    is_held_out = own_metric is not None and model_metrics.is_held_out(own_metric.function)
+    if is_held_out and (clocks or rules.tune_by_arrival):
         model_metrics.refuse_tuning(entries, racing.listed, racing.stepsizes)
 
     tuning = {"problem": {"problem": built.source}, **_parametrise_rules(rules)}
@@ -118,7 +119,9 @@ def read_request(
             del others[name]
     further = _parametrise_others(tuple(others.items()), entries, example, drawn_by, rules.seed, rules.mixed_penalties)
     reported = tuning | further
-    if own_metric is not None and rules.target is None:
+    if is_held_out and not clocks:
+        tuning["metric"] = ["loss"]
+    elif own_metric is not None and rules.target is None:
         tuning["metric"] = {name: FinalMetric(*own_metric)}
 
     if _can_draw(example):
@@ -203,9 +206,9 @@ def _read_metrics(
     higher_is_better = rules.higher_is_better
     if name in of_model:
         model_metrics.check_first(name, rules.accuracy != ACCURACY, rules.links is not None)
-        if higher_is_better is None:
-            higher_is_better = True
     first = others.pop(name, None)
+    if higher_is_better is None and (name in of_model or model_metrics.is_held_out(first)):
+        higher_is_better = True
     own_metric = _read_own_metric(name, first, higher_is_better, rules.target, rules.accuracy, rules.links)
     if rules.tune_by_arrival and own_metric is not None and rules.target is None:
         raise ValueError("tune_by_arrival: needs a value of your metric to arrive at; give one, such as target=0.9")

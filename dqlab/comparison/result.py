@@ -14,6 +14,7 @@ from numpy.typing import ArrayLike
 from .._jit.instances.hints import explain_loading, explain_missing
 from .._support import _checks
 from .._support._guesses.calls import explain_methods
+from ..algorithms._engine.options.horizons import Result
 from ..algorithms._engine.options.parameters import check_flag
 from ..figures import Line
 from ..figures.confidence_bands import Quantity, curves
@@ -22,6 +23,7 @@ from ..lab.results import Sweep
 from . import choices
 from ._export import csv_files, export, result_files, script
 from ._export.folders import RECORD, stage_export
+from ._race.repeat import repeat_trial
 from ._scores import arrivals, costs, metrics, other_metrics, placing, refutations, units
 from ._scores.references import share_reference
 from ._table import columns, terminal
@@ -40,6 +42,7 @@ if TYPE_CHECKING:
 @explain_missing(
     "comparison.table() has a row per method, comparison.arrivals() the costs of reaching the accuracy, "
     "comparison.curves() the curves, and comparison.sweep.frame all trials; "
+    "comparison.run(method).model is a trained model; "
     "comparison.plot() draws it, comparison.words() describes it, and comparison.save(path) stores it"
 )
 @explain_loading
@@ -97,6 +100,7 @@ class Comparison:
     mixed_penalties: bool = False
     tune_by_arrival: bool = False
     _rows: Rows | None = field(default=None, repr=False)  # of a problem that was given as a dict with a table
+    _parameters: Mapping[str, object] = field(default_factory=dict, repr=False)  # of the trials, apart from the method
 
     @classmethod
     def read(cls, path: Path | str) -> Comparison:
@@ -275,6 +279,47 @@ class Comparison:
         if not self.picks:
             raise ValueError("links: this comparison has none; give compare links={'slow': dq.clock.Link(up=1e6)}")
         return rank_links(self._read_frame(), self.picks, self.trials, confidence)
+
+    def run(self, method: str, trial: int = 0) -> Result:
+        """The run of one entry in one trial, whose ``model`` is what that trial has trained.
+
+        A comparison stores only curves, so the trial runs again, with its tuned values and its random draws. The run
+        records what the comparison has recorded.
+
+        Parameters
+        ----------
+        method : str
+            A row of `table`.
+        trial : int
+            From 0.
+
+        Raises
+        ------
+        ValueError
+            For a trial that has failed, and for a comparison from `read`, which has neither problem nor methods.
+        RuntimeError
+            If a cost or a metric now differs from the trial's at any recorded step.
+
+        Examples
+        --------
+        >>> import dqlab as dq
+        >>> problem = dq.problems.random_spectrum(10.0, dq.stream(0, "problem"), n=4)
+        >>> dq.compare(["GD"], problem, steps=20, trials=2).run("GD", trial=1).model.shape
+        (4,)
+        """
+        if not self._parameters:
+            raise ValueError(
+                "run: a saved comparison has neither problem nor methods; repeat the call of compare, which is quick "
+                "with its store, and ask that result"
+            )
+        _checks.choice(method, "method", tuple(self.entries))
+        if _checks.integer(trial, "trial", 0) >= self.trials:
+            raise ValueError(f"trial: expected a number from 0 to {self.trials - 1}, got {trial}")
+        frame = self._read_frame()
+        rows = frame[(frame["method"] == method) & (frame["trial"] == trial)].to_dict("records")
+        if not rows:
+            raise ValueError(f"trial: trial {trial} of {method!r} has failed; sweep.failures has its error")
+        return repeat_trial(self.entries[method], self._parameters, self.seed, rows[0])
 
     def _read_frame(self) -> pd.DataFrame:
         if self.sweep.frame.empty and self.sweep.failures:

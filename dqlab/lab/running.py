@@ -13,7 +13,7 @@ from ..protocols.findings import Finding
 from .data_files import Record
 from .failures import Fault, describe_error
 from .findings import collect_findings
-from .global_generators import draw_seeded, preserve_states, seed_afresh
+from .global_generators import draw_seeded, preserve_states, seed_afresh, seed_from_stream
 from .identity.definitions import refresh_compiled
 from .identity.names import qualified_name
 from .identity.walker import Walker
@@ -202,6 +202,15 @@ def _run_cell(i: int, load: Callable[[], Any], stream: Any, parent: tuple[str, i
         if not is_loaded:
             return i, None, describe_unloaded(error)
         return i, None, describe_error(error, [finding.text for finding in findings])
+
+
+@contextlib.contextmanager
+def imitate_cell(stream: Any, *values: object) -> Generator[None]:
+    """Give a block that uses these values the threads and the global generators of a cell with this stream."""
+    refresh_compiled(*values)
+    with _limit_algebra(), limit_torch_threads(), preserve_states():
+        seed_from_stream(stream)
+        yield
 
 
 @functools.cache

@@ -12,6 +12,7 @@ from dqlab.comparison.preprocessing import load_rows
 pytestmark = pytest.mark.usefixtures("uncompiled")
 PROBLEM = {"kind": "Logistic", "data": "diabetes", "binarise": True, "holdout": 0.25, "ridge": 0.01}
 METRICS = ["loss", "test_accuracy", "zeros"]
+BY_ARRIVAL = {"tune_by_arrival": True, "target": 0.7}
 
 
 def compare(metric=METRICS, problem=PROBLEM, **rules):
@@ -45,9 +46,9 @@ def test_threads_and_a_store(tmp_path):
 @pytest.mark.parametrize(
     ("rules", "message"),
     [
-        ({"stepsizes": [1, 2]}, "must not see the test rows"),
-        ({"options": {"tune": {"stepsize": [1, 2]}}}, "must not see the test rows"),
-        ({"options": {"stepsize": "theory", "multiplier": [1, 2]}}, "must not see the test rows"),
+        ({"stepsizes": [1, 2], **BY_ARRIVAL}, "must not see the test rows"),
+        ({"options": {"tune": {"stepsize": [1, 2]}}, **BY_ARRIVAL}, "must not see the test rows"),
+        ({"options": {"stepsize": "theory", "multiplier": [1, 2]}, **BY_ARRIVAL}, "must not see the test rows"),
         ({"links": {"slow": {"up": 1}}}, "cannot be first"),
         ({"problem": {"data": "diabetes"}}, "holdout = 0.25"),
         ({"problem": {"data": "diabetes", "holdout": 0.25}}, "needs labels"),
@@ -56,6 +57,11 @@ def test_threads_and_a_store(tmp_path):
 def test_refusals(rules, message):
     with pytest.raises(ValueError, match=message):
         compare("test_accuracy", **rules)
+
+
+def test_the_test_accuracy_ranks_and_the_loss_tunes():
+    ranked = compare("test_accuracy", stepsizes=[10, 40, 160])
+    assert ranked.metric == "test_accuracy" and ranked.stepsizes == compare("loss", stepsizes=[10, 40, 160]).stepsizes
 
 
 def test_a_single_step_size_is_no_tuning():

@@ -26,6 +26,7 @@ class Accuracy(NamedTuple):
 
     X: np.ndarray | csr_matrix
     y: np.ndarray
+    is_held_out = True  # type: ignore[misc]
 
     def __call__(self, x: Vector) -> float:
         return float(np.mean((self.X @ x > 0) == (self.y > 0)))
@@ -57,6 +58,11 @@ def build_functions(
     return functions
 
 
+def is_held_out(metric: object) -> bool:
+    """Whether a metric is a score on rows that tuning must not see. It says so itself, and higher is then better."""
+    return getattr(metric, "is_held_out", False) is True
+
+
 def check_first(name: str, has_accuracy: bool, has_links: bool) -> None:
     """Refuse the arguments that need a first metric which falls towards 0."""
     if has_accuracy or has_links:
@@ -65,11 +71,12 @@ def check_first(name: str, has_accuracy: bool, has_links: bool) -> None:
 
 
 def refuse_tuning(entries: Mapping[str, Entry], variants: Mapping[str, Variant], stepsizes: Sized | None) -> None:
-    """Raise if anything is tuned; for a comparison whose first metric is the test accuracy."""
+    """Raise if anything is tuned; for a comparison that would tune by the arrival at a score on held-out rows."""
     grids = [stepsizes, *map(list_multipliers, entries.values())]
     longest = max(len(grid) for grid in grids if grid is not None)
     if longest > 1 or list_rivals(variants):
         raise _checks.refuse(
             "metric",
-            'tuning uses the first metric, and must not see the test rows; write metric = ["loss", "test_accuracy"]',
+            "with links or tune_by_arrival, tuning uses the first metric, and it must not see the test rows; "
+            "put 'gap' first, or give every entry its step size",
         )
