@@ -17,7 +17,7 @@ METHODS = {
 
 
 def draw_problem(stream):
-    rows = np.random.permutation(len(Y))  # the global generator, which a comparison seeds
+    rows = np.random.permutation(len(Y))  # noqa: NPY002 - the global generator, which a comparison seeds
     return dq.problems.Logistic(X[rows], Y[rows], ridge=0.1, workers=3)
 
 

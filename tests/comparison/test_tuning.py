@@ -53,7 +53,7 @@ def pass_threshold(x):
 @pytest.mark.parametrize("grid", [[0.01, 0.02], [0.02, 0.01], [0.005, 0.01, 0.02]])
 def test_a_tie_at_an_edge_extends_the_grid(grid, recwarn):
     compared = dq.compare(["gd"], PROBLEM, 20, metric=pass_threshold, higher_is_better=True, stepsizes=grid, **QUIET)
-    assert compared.table().pass_threshold["gd"] == 0.9 and not recwarn
+    assert compared.table().pass_threshold["gd"] == pytest.approx(0.9) and not recwarn
 
 
 @pytest.mark.parametrize(("extend", "tried"), [(True, "from 3.90625e-09 to 0.000512"), (False, "from 1e-06 to 2e-06")])

@@ -89,7 +89,7 @@ def tune_for_links(
     chosen = {pick.label: pick.settings for picks in plan.picks.values() for pick in picks.values()}
     failing = search.report_failing_choices(labels.values())
     unreliable = {name for name, label in labels.items() if label in failing}
-    return plan._replace(edges=report_edges(edges, chosen, can_extend=False, failing=unreliable))
+    return plan._replace(edges=report_edges(edges, chosen, can_extend=False, warned=unreliable))
 
 
 def score_variant(best: Candidate, prices: Prices) -> tuple[bool, int, bool, float]:
