@@ -141,7 +141,7 @@ class Oracle(NamedTuple):
 def test_a_race_of_steps_shows_no_bits_that_no_workers_could_achieve():
     methods = {"oracle": (Oracle(), dq.quantizers.Float16(3)), "plain": METHODS["plain"]}
     result = dq.compare(methods, PROBLEM, 20, unit="steps", accuracy=0.1, **QUIET)
-    with pytest.warns(UserWarning, match="'oracle' has no true uplink bits; .*none of them knows"):
+    with pytest.warns(UserWarning, match="'oracle' has no true uplink bits per worker; .*none of them knows"):
         table = result.arrivals()
     assert table.uplink.isna().to_dict() == {"oracle": True, "plain": False} and table.steps["oracle"] == 4
     with pytest.raises(ValueError, match="^against: 'oracle' has no true bits"):

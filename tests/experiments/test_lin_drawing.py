@@ -116,7 +116,7 @@ def test_a_class_takes_the_rules_for_ranges_that_dq_gd_takes(rule, options):
     assert mine.distance == pytest.approx(theirs.distance, rel=1e-9)
 
 
-@pytest.mark.parametrize(("compute", "source"), [(lin.figure3, 9), (lin.figure3_data, np.diag([1.0, 2.0, 3.0]))])
+@pytest.mark.parametrize(("compute", "source"), [(lin.figure3, 9), (lin.figure3_data, np.diag(np.linspace(1, 3, 9)))])
 def test_a_users_methods_are_run_and_drawn_beside_the_converses(compute, source):
     own_norm = {"ranges": dq.algorithms.own_norm_ranges}
     methods = {"copy": MyDQGD, "mine": (MyDQGD, own_norm), "theirs": ("DQ-GD", own_norm)}
