@@ -81,6 +81,7 @@ parts:
   - caption: Manual
     chapters:
       - file: book/manual/first-steps
+      - file: book/manual/estimators
       - file: book/manual/own-table
       - file: book/manual/how-to
       - file: book/manual/own-method
@@ -118,6 +119,7 @@ parts:
     chapters:
       - file: book/reference/api
         sections:
+          - file: book/reference/api-topics/dqlab-estimators
           - file: book/reference/api-topics/dqlab-running
           - file: book/reference/api-topics/dqlab-extending
       - file: book/reference/api-quantizers

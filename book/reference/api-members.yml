@@ -19,6 +19,8 @@ builders:
   dqlab.networks.Mixing: [from_matrix]
 
 members:
+  dqlab.Classifier: [fit, predict, predict_proba, decision_function, as_metric, with_weights]
+  dqlab.Regressor: [fit, predict]
   dqlab.algorithms.AveragedRun: [gap, gaps]
   dqlab.algorithms.Peer: [message, receive, done, model, converged, proved]
   dqlab.algorithms.Server: [reply, done, model, converged, proved]

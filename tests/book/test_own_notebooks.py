@@ -96,7 +96,9 @@ def test_the_books_chapters_lose_only_their_opening_notice_and_bring_no_files():
         notice, source.cells[0].source = source.cells[0].source.split("\n\n", 1)
         assert "`make lab`" in notice and "`make serve`" in notice, name
         assert frozen.read(path) == source, name
-    of_the_guides = ["pictures/feedback.png", "pictures/marking.png", "pictures/paper-figure.png"]
+    of_the_guides = [
+        f"pictures/{name}.png" for name in ("accuracy-against-bits", "feedback", "marking", "paper-figure")
+    ]
     companions = files.list_companions(ROOT / "book", list_toc_pages(ROOT))
     assert companions == [files.STARTER, *of_the_guides]
     assert files.list_lost(ROOT / "book", ["teaching/instructors-grading.md"], companions) == []

@@ -10,8 +10,8 @@ from tests.conftest import ROOT
 LIBRARY = ROOT / "dqlab"
 # From the top down. CONTRIBUTING shows the same order.
 ORDER = (
-    "testing command workbench grading coursework experiments comparison torch compression algorithms quantizers "
-    "problems data lattices lab networks clock bits streams tables explore figures _jit _book lessons theory protocols _support"
+    "testing command workbench grading coursework experiments estimators comparison torch compression algorithms "
+    "quantizers problems data lattices lab networks clock bits streams tables explore figures _jit _book lessons theory protocols _support"
 ).split()
 FILES = {
     ".".join(path.relative_to(ROOT).with_suffix("").parts).removesuffix(".__init__"): path

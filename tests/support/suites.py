@@ -25,6 +25,7 @@ SUITES = {
         "compat",
         "compression",
         "data",
+        "estimators",
         "experiments",
         "explore",
         "figures",

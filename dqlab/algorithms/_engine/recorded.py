@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from importlib.util import find_spec
 from pathlib import Path
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Self, cast
+from typing import TYPE_CHECKING, Any, BinaryIO, Self, cast
 
 import numpy as np
 
@@ -294,6 +294,11 @@ class Recorded:
         >>> again.steps, int(again.bits_up[-1])
         (50, 25600)
         """
+        path = choose_file(path)
+        save_files({path: self._write_file()})
+        return path
+
+    def _write_file(self) -> bytes:
         names = [field.name for field in dataclasses.fields(self)]  # type: ignore[arg-type]
         fields = split_tables({name: vars(self)[name] for name in names if name not in UNSAVED})
         arrays: dict[str, Any] = {name: value for name, value in fields.items() if isinstance(value, np.ndarray)}
@@ -308,14 +313,12 @@ class Recorded:
         found |= {"traffic": self._traffic.tolist()} if self._traffic is not None else {}
         found |= {"distances": distances} if (distances := vars(self).get("_distances")) else {}
         head = json.dumps({"format": FORMAT, "class": type(self).__name__, "fields": plain, **found})
-        path = choose_file(path)
         content = io.BytesIO()
         np.savez_compressed(content, head=np.array(head), **arrays)
-        save_files({path: content.getvalue()})
-        return path
+        return content.getvalue()
 
     @staticmethod
-    def open(path: str | Path) -> Any:
+    def open(path: str | Path | BinaryIO) -> Any:
         """The run in a file that `save` wrote, of the class that it had.
 
         `path` is the file, or the name that `save` was given.
