@@ -9,10 +9,9 @@ import functools
 import re
 import sys
 
-from .._support._guesses.calls import MISTAKES, explain_call, explain_errors, is_wrapper
+from .._support._guesses.calls import MISTAKES, explain_call, explain_errors, is_wrapper, list_parameters
 from .._support._guesses.kinds import CLASS_BUILDERS
 from .._support._guesses.spellings import SPELLINGS, respell_keywords
-from .._support.deferred import read_signature
 from ._generic import given_name
 
 
@@ -41,7 +40,7 @@ def explain_constructor(cls: type) -> None:
     @functools.wraps(new)  # numba and the reference read the signature
     def call_explained(called: type, /, *fields: object, **named: object) -> object:
         if not SPELLINGS.keys().isdisjoint(named):
-            named = respell_keywords(named, read_signature(new).parameters)
+            named = respell_keywords(named, list_parameters(new))
         try:
             return new(called, *fields, **named)
         except MISTAKES as error:

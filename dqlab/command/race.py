@@ -56,7 +56,7 @@ link. `dqlab example --race FOLDER` writes such files.
 
 With file = ..., [problem] also takes the options of dqlab.data.read, such as target = "price", or index_base = 1 and
 n_features = 123 for a LIBSVM file. missing = "fill" keeps every row that has a target, as the workbench does. workers = 20 splits all rows over 20 workers; deal = "shuffled", "label" or
-"dirichlet" says how.
+"dirichlet" says how. Logistic and LeastSquares also take workers = "hospital", a column of sites, and ridge and l1.
 
 \b
 With data or file, [problem] prepares the rows in this order:

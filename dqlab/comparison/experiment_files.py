@@ -13,6 +13,7 @@ import numpy as np
 
 from .. import comparison
 from .._support import _checks
+from .._support._guesses.spellings import list_spellings
 from .._support._guesses.words import suggest_word
 from ..figures.confidence_bands import COSTS
 from ..lab import TrialStream
@@ -351,7 +352,7 @@ def list_places(table: Mapping[str, object], place: tuple[str, ...] = ()) -> Ite
 
 def normalise_place(place: Sequence[str]) -> tuple[str, ...]:
     """The keys in one spelling, and one of two synonyms. Labels keep theirs, since "EF21+" is not "EF21"."""
-    keys = [max(key, recipes.SYNONYMS.get(key, key)) for key in map(recipes.plain, place)]
+    keys = [max(list_spellings(key)) for key in map(recipes.plain, place)]
     if place[1:] and keys[0] in ("methods", "links"):
         keys[1] = place[1].translate(TYPED).strip("\"'")
     return tuple(keys)

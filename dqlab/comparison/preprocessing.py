@@ -26,6 +26,7 @@ from ..streams import stream
 from ..tables.errors import spell_key, spell_options
 from . import scaling
 from .keys import Unclear, plain, table, told
+from .sites import request_sites, take_sites
 
 PLACE = ("problem",)
 READING = tuple(name for name in inspect.signature(data.read).parameters if name not in ("path", "require_positive"))
@@ -80,13 +81,21 @@ def _is_code(pair: object) -> bool:
 
 def load_rows(entry: Mapping[str, object], folder: Path | str = ".", seed: int = 0) -> Rows:
     """The prepared rows of a problem with ``data`` or ``file``; `seed` selects the ``rows`` and the ``holdout``."""
+    return load_rows_and_sites(entry, folder, seed, None)[0]
+
+
+def load_rows_and_sites(
+    entry: Mapping[str, object], folder: Path | str, seed: int, column: str | None
+) -> tuple[Rows, np.ndarray | None]:
+    """The prepared rows without a `column` of sites, and the site of every training row."""
     keys, _ = split_keys(entry)
-    labelled = open_labelled(keys, folder) if keys.get("missing") == "fill" else None
-    if labelled is None:
-        found = _load_source(keys, folder)
-        _check_positive(found, keys.get("positive"))
-    else:  # until the rows are chosen, their numbers stand for their features
-        found = Dataset(Path(keys["file"]).name, np.arange(len(labelled.y)), labelled.y, "", "", "")
+    with request_sites(keys, column) as reading:
+        labelled = open_labelled(reading, folder) if keys.get("missing") == "fill" else None
+        if labelled is None:
+            found = _load_source(reading, folder)
+            _check_positive(found, keys.get("positive"))
+        else:  # until the rows are chosen, their numbers stand for their features
+            found = Dataset(Path(keys["file"]).name, np.arange(len(labelled.y)), labelled.y, "", "", "")
     if keys.get("binarise"):
         found = told(lambda: binarise(found), (*PLACE, "binarise"))
     if "rows" in keys:
@@ -97,6 +106,10 @@ def load_rows(entry: Mapping[str, object], folder: Path | str = ".", seed: int =
         train = np.flatnonzero(~is_test)
     if labelled is not None:
         found = told(lambda: labelled.build(found.X, train), (*PLACE, "file"))._replace(y=found.y)
+    sites = None
+    if column is not None:
+        found, sites = told(lambda: take_sites(found, column), PLACE, {"workers": column})
+        sites = sites[train]
     for name, step in scaling.STEPS.items():
         if keys.get(name):
             found = step(found, train)
@@ -109,8 +122,8 @@ def load_rows(entry: Mapping[str, object], folder: Path | str = ".", seed: int =
     if keys.get("sparse"):
         found = scaling.store_sparse(found)
     if "holdout" not in keys:
-        return Rows(found, None)
-    return Rows(_select_rows(found, train), _select_rows(found, np.flatnonzero(is_test)))
+        return Rows(found, None), sites
+    return Rows(_select_rows(found, train), _select_rows(found, np.flatnonzero(is_test))), sites
 
 
 def _locate_file(keys: Mapping[str, Any], folder: Path | str) -> Path:

@@ -8,7 +8,6 @@ import numpy as np
 from .._support import _checks
 from .._support._guesses.calls import explain_errors
 from ._parts.limits import check_entries
-from .builders import builder
 from .own import problem
 from .verbs import Smooth
 
@@ -67,7 +66,6 @@ class NesterovChain(Smooth, _Fields):
 
 
 @explain_errors
-@builder("dim")
 def nesterov_chain(L, mu, n, *, distance=1.0):
     """Nesterov's chain, the instance of Lemma C.2 of Lin et al., cut to n coordinates without moving its minimiser.
 

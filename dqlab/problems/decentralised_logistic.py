@@ -74,7 +74,7 @@ class DecentralisedLogistic(LogisticLoss, DealtRows, _Fields):
         return "strongly convex" if self.strength > 0 else "convex"
 
     @classmethod
-    @builder("workers", "ridge")
+    @builder(strength_is_ridge=True)
     def from_data(cls, X, y, nodes, strength, rng=None, *, deal=None, sizes=None, concentration=None):
         """Split the rows of X, shape (rows, dim) dense or scipy.sparse, with labels y in {-1, +1} or {0, 1}, over the nodes.
 

@@ -8,7 +8,6 @@ from .._jit._generic import jit
 from .._support import _checks
 from ..streams import key
 from ._parts.limits import check_entries, check_workers
-from .builders import builder
 from .decentralised import draw
 from .own import problem
 from .verbs import Smooth
@@ -104,7 +103,6 @@ class DecentralisedQuadratics(Smooth, _Fields):
         return ("noise",) if changed & {"curvatures", "centres"} else ()
 
     @classmethod
-    @builder("workers")
     def planted(cls, rng, nodes, dim, samples=10, *, kappa=10.0, spread=0.0, noise=1.0, L=1.0):
         """Nodes whose gradient noise is known exactly: every sample's gradient is off by sqrt(noise), in a random direction.
 

@@ -84,7 +84,7 @@ class DecentralisedRobust(DealtRows, _Fields):
         return 2.0 * r / (1.0 + r * r) ** 2
 
     @classmethod
-    @builder("workers")
+    @builder()
     def from_data(cls, X, y, nodes, rng=None, *, scale=1.0, deal=None, sizes=None, concentration=None):
         """Split the rows of X, shape (rows, dim) dense or scipy.sparse, with targets y, over the nodes.
 
@@ -112,7 +112,6 @@ class DecentralisedRobust(DealtRows, _Fields):
         return _build_uneven(rows, y, starts)
 
     @classmethod
-    @builder("workers")
     def planted(cls, rng, nodes, dim, samples=20, *, outliers=0.0, noise=0.0, spread=0.0, size=1.0):
         """Gaussian rows and a point that explains them, but for outliers, noise and the nodes' own opinions.
 

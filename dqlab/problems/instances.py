@@ -13,7 +13,6 @@ from .splits import split_rows
 
 
 @explain_errors
-@builder("dim")
 def random_spectrum(kappa, rng, *, m=None, n=64):
     """Draw a quadratic test problem with a given condition number.
     A least-squares problem as in Figure 3 of Lin et al.: Gaussian A, its singular values mapped affinely onto [1, sqrt(kappa)].
@@ -118,7 +117,6 @@ def worst_case_quadratic(x0, L, mu, rng, *, distance=1.0, stepsize=None, m=None)
 
 
 @explain_errors
-@builder("dim")
 def worker_least_squares(L, mu, rng, *, n=16, m=None, spread=0.0):
     """Draw a quadratic test problem for several workers.
     K least-squares problems with prescribed L_k and mu_k, and minimisers as far apart as wanted: sums as in (59)-(63) of Lin et al.

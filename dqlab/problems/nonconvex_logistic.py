@@ -58,7 +58,7 @@ class NonconvexLogistic(Problem, _Fields):
     convexity = "nonconvex"
 
     @classmethod
-    @builder("workers")
+    @builder()
     def from_data(
         cls,
         X: ArrayLike,

@@ -9,6 +9,7 @@ import pytest
 
 import dqlab as dq
 from dqlab import algorithms, problems, quantizers
+from dqlab._support._guesses.spellings import respell_word
 
 RESULTS = (algorithms.Run, algorithms.AveragedRun, algorithms.DecentralisedRun, algorithms.SparseRun)
 GUESSES = {
@@ -79,6 +80,8 @@ def test_every_callable_lists_its_parameters_with_the_likely_one_first(name):
     for parameter in parameters:
         typos = [parameter.upper(), parameter[:-1], parameter + "s"] if len(parameter) > 4 else []
         for guess in {*GUESSES.get(parameter, ()), *typos} - {*parameters, *list_accepted(function)}:
+            if respell_word(guess, parameters) == parameter:
+                continue
             message = read_error(function, **{guess: 1})
             suggested = list_suggested(message)
             assert parameter in suggested, message

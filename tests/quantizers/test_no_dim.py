@@ -134,7 +134,6 @@ def test_compositions_pass_it_on():
         (lambda: dqq.Contractive(dqq.TopK(3)), "unbiased: expected"),
         (lambda: dqq.Composed(dqq.ScaledSign(), dqq.Natural), "sparsifier: expected"),
         (lambda: dqq.Blockwise(dqq.ScaledSign()), r"such as ScaledSign\(256\)"),
-        (lambda: Sevens(-1), "size: expected"),
     ],
 )
 def test_wrong_parameters_fail_at_once(make, message):
@@ -147,6 +146,8 @@ def test_parameters_that_fit_some_dimension_do_not():
     assert dqq.InTurns(0.001).with_dim(4000).sent == 4
     assert dqq.SketchedSimQ(1.0, bits=20).with_dim(2**20).bits == 20
     assert Sevens(2.0)(V[:7]).size == 7
+    with pytest.raises(ValueError, match="size: expected"):
+        Sevens(-1)(V[:7])
     with pytest.raises(ValueError, match="kept: expected at most dim = 12"):
         dqq.TopK(13)(V)
 

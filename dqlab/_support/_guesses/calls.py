@@ -26,6 +26,11 @@ def refuse_kind(message: str) -> TypeError:
     return error
 
 
+@functools.cache  # reading a signature takes far longer than making a quantizer
+def list_parameters(function: Callable[..., object]) -> frozenset[str]:
+    return frozenset(read_signature(function).parameters)
+
+
 def explain_errors[Function: Callable[..., object]](function: Function, adapt: Adapter | None = None) -> Function:
     """Decorator of a public function: it accepts the `SPELLINGS`, and its errors name the right keyword or call.
 
@@ -37,7 +42,7 @@ def explain_errors[Function: Callable[..., object]](function: Function, adapt: A
     @functools.wraps(function)
     def call_explained(*arguments: object, **keywords: object) -> object:
         if not SPELLINGS.keys().isdisjoint(keywords):
-            keywords = respell_keywords(keywords, read_signature(function).parameters)
+            keywords = respell_keywords(keywords, list_parameters(function))
         try:
             if adapt:
                 arguments, keywords = adapt(call_explained, arguments, keywords)

@@ -12,6 +12,7 @@ import numpy as np
 from ... import algorithms, clock, lattices, networks, problems, quantizers
 from ..._jit._generic import given_name
 from ..._support import _checks
+from ..._support._guesses.spellings import SPELLINGS, respell_word
 from ..._support._guesses.words import find_similar, suggest_word
 from ..._support.deferred import read_signature
 from ...algorithms._engine.options.class_runs import OF_CLASSES
@@ -20,6 +21,7 @@ from ...algorithms._engine.options.preparation import FULL
 from ...algorithms._engine.traits import read_traits
 from ...algorithms.names import respell
 from ...algorithms.stepsizes import is_theory
+from ...problems.regularised import check_l1
 from ...quantizers._interface.unsized import Unsized, bind_dim
 from ...streams import stream
 from .. import preprocessing
@@ -37,9 +39,9 @@ GENERATED: dict[str, Callable[..., Any]] = {
     "DecentralisedRobust": problems.DecentralisedRobust.planted,
 }
 OF_DATA: dict[str, Callable[..., Any]] = {
-    "LeastSquares": problems.LeastSquares.from_data,
+    "LeastSquares": problems.LeastSquares,
     "SparseLeastSquares": problems.SparseLeastSquares.from_data,
-    "Logistic": problems.Logistic.from_data,
+    "Logistic": problems.Logistic,
     "split_least_squares": problems.split_least_squares,
     "AbsoluteRegression": problems.AbsoluteRegression.from_data,
     "Hinge": problems.Hinge.from_data,
@@ -55,7 +57,7 @@ PARTS = QUANTIZERS | {name: getattr(place, name) for place in (clock, networks) 
 METHODS: dict[str, Callable[..., Any]] = {  # gossip averages given vectors, and has no problem to compare on
     name: one for name, one in algorithms.METHODS.items() if "X0" not in inspect.signature(one).parameters
 }
-SYNONYMS = {"k": "kept", "workers": "nodes", "nodes": "workers"}  # where the parameter has only the second name
+REGRESSIONS = ("LeastSquares", "Logistic")  # these take an l1 penalty, and a column of sites
 NAMED = ("ranges", "method")  # options that a function of dqlab.algorithms can stand for
 OF_RUNS = OF_CLASSES  # options of `dqlab.run` for a class with `dqlab.method`
 OF_ALL = {
@@ -82,11 +84,15 @@ class FromRows(NamedTuple):
     options: dict[str, Any]
 
     def __call__(self, X: Any, y: Any, rng: Any) -> Any:
-        first, second, *others = inspect.signature(OF_DATA[self.kind]).parameters
+        keys = set(map(plain, self.options))
+        # The constructor may keep the rows in another form, with other constants, which would change a file's results.
+        is_plain = self.kind == "LeastSquares" and keys <= {"ridge", "l2"}
+        build = problems.LeastSquares.from_data if is_plain else OF_DATA[self.kind]
+        first, second, *others = inspect.signature(build).parameters
         # An rng alone would shuffle the rows, and change the results of files that ask for no particular split.
-        splits = "rng" in others and {"deal", "concentration"} & set(map(plain, self.options))
+        splits = "rng" in others and {"deal", "concentration"} & keys
         options = self.options | ({"rng": rng} if splits else {})
-        return made(OF_DATA[self.kind], options, ("problem",), {first: X, second: y})
+        return made(build, options, ("problem",), {first: X, second: y})
 
 
 def problem(entry: Mapping[str, Any], folder: Path | str = ".", seed: int = 0) -> Any:
@@ -129,10 +135,23 @@ def build_problem(entry: Table, folder: Path | str = ".", seed: int = 0) -> Buil
         checked(GENERATED[kind], options, place, {"rng"})
         return BuiltProblem(entry, draw)
     kind = named(options.pop("kind", "LeastSquares"), OF_DATA, (*place, "kind"))
-    prepared = preprocessing.load_rows(entry, folder, seed)
+    keys, options = preprocessing.split_keys(options)
+    typed = {plain(key): key for key in options}
+    rows = options.pop(typed.get("subsample", "subsample"), None)
+    workers = typed.get("workers", typed.get("nodes", "workers"))
+    column = options.get(workers)
+    has_sites = kind in REGRESSIONS and isinstance(column, str) and not column.isdigit()
+    if has_sites and rows is not None:
+        raise Unclear(
+            (*place, "subsample"), "a trial's rows could lack a whole site; give rows, or a number of workers"
+        )
+    prepared, sites = preprocessing.load_rows_and_sites(entry, folder, seed, column if has_sites else None)
     found = prepared.train
-    _, options = preprocessing.split_keys(options)
-    rows = next((options.pop(key) for key in list(options) if plain(key) == "subsample"), None)
+    if has_sites:
+        options[workers] = sites
+    if kind in REGRESSIONS and "l1" in typed and keys.get("intercept"):
+        l1 = told(lambda: check_l1(options[typed["l1"]], found.X.shape[1] - 1), place, options)
+        options[typed["l1"]] = np.append(l1, 0.0)
     if rows is None:
         return BuiltProblem(entry, FromRows(kind, options)(found.X, found.y, stream(seed, "split")), prepared)
     if told(lambda: _checks.integer(rows, "subsample", 1), place, {"subsample": rows}) > len(found.y):
@@ -259,14 +278,13 @@ def checked(
     known = {} if known is None else known
     free = [name for name, one in takes.items() if name not in elsewhere and one.kind is not one.VAR_KEYWORD]
     name_of = thing.__qualname__.removesuffix(".planted").removesuffix(".from_data")
+    words = {plain(word): word for word in (*SPELLINGS, *reversed(free))}
     found: dict[str, Any] = {}
     for key, value in options.items():
-        name = next((name for name in free if plain(name) == plain(key)), None)
-        if name is None and SYNONYMS.get(plain(key)) in free:
-            name = SYNONYMS[plain(key)]
+        name = respell_word(words.get(plain(key), key), free, "ridge" in getattr(thing, "other_keywords", ()))
         if name in found:
             raise Unclear((*place, key), f"is another name for {name}; give only one of them")
-        if name is None:
+        if name not in free:
             listed = [name for name in free if name not in known]
             all_of_them = f"It takes {', '.join(listed)}" if listed else "It takes none"
             likely = find_similar(str(key), listed)[:1]

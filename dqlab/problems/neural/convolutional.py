@@ -92,7 +92,7 @@ class ConvNet(MeanOfWorkers, network.Network, _Fields):
         return super().__new__(cls, inputs, labels, *sizes, plan, unit, epsilon, group, *network.UNKNOWN, short)
 
     @classmethod
-    @builder("workers")
+    @builder()
     def from_data(cls, X, y, nodes, layers, *, shape, rng=None, **parameters):
         """Deal the rows of X, images of this shape pixel by pixel, and their classes y to the nodes, as ``Perceptron.from_data`` does.
 
@@ -118,7 +118,7 @@ class ConvNet(MeanOfWorkers, network.Network, _Fields):
         return cls(inputs, labels, layers, short=short, **parameters)
 
     @classmethod
-    @builder("workers")
+    @builder()
     def lenet(cls, images, labels, nodes, rng=None, **parameters):
         """LeNet for images of 28 x 28 grey pixels: two convolutions 5 x 5 with 20 and 50 units, both pooled 2 x 2; 500 units; outputs.
 
@@ -135,7 +135,7 @@ class ConvNet(MeanOfWorkers, network.Network, _Fields):
         return cls.from_data(images, labels, nodes, LENET, shape=(28, 28, 1), rng=rng, **parameters)
 
     @classmethod
-    @builder("workers")
+    @builder()
     def alexnet(cls, images, labels, nodes, rng=None, **parameters):
         """A small network of AlexNet's type for images of 32 x 32 pixels in colour: five convolutions, three of them pooled, three full layers.
 

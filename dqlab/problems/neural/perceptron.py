@@ -89,7 +89,7 @@ class Perceptron(network.Network, _Fields):
         return super().__new__(cls, inputs, labels, layers, unit, decay, bool(decay_by_batch), *network.UNKNOWN, short)
 
     @classmethod
-    @builder("workers")
+    @builder()
     def from_data(cls, X, y, nodes, hidden, *, outputs=None, rng=None, deal=None, **parameters):
         """Deal the rows of X, shape (rows, inputs), to the nodes, whose sizes differ by at most one.
 

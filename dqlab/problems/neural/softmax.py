@@ -13,7 +13,7 @@ from .perceptron import Perceptron
 
 
 @explain_errors
-@builder("workers", "ridge")
+@builder(strength_is_ridge=True)
 def softmax_regression(
     X: Any, y: Any, nodes: int, strength: float, rng: np.random.Generator | None = None, *, deal: str | None = None
 ) -> Perceptron:

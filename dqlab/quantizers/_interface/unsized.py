@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 import functools
 from collections.abc import Callable, Mapping
-from typing import Any, NoReturn
+from typing import Any
 
 import numpy as np
 
@@ -146,11 +146,9 @@ def read_call(new: Callable[..., object], fields: tuple[Any, ...], named: dict[s
 
 
 def check_parameters(unsized: Unsized) -> None:
-    """Raise the constructor's error if it is one for every dimension."""
+    """Raise the constructor's error if it is one for every dimension. A user's class is checked once it has one."""
     parts = [one for one in unsized.arguments.values() if type(one) is Unsized]
     if not all(is_library(one.cls) for one in (unsized, *parts)):
-        if not parts:
-            probe_own_class(unsized)
         return
     tensors = [one.arguments["tensors"] for one in (unsized, *parts) if one.arguments.get("tensors") is not None]
     *others, last = [int(np.sum(tensors[0]))] if tensors else PROBES
@@ -159,20 +157,3 @@ def check_parameters(unsized: Unsized) -> None:
             unsized.with_dim(dim)
             return
     unsized.with_dim(last)
-
-
-def probe_own_class(unsized: Unsized) -> None:
-    """A user's class may need any dimension, or much memory for it. So it runs only until it first looks at `dim`."""
-    looks = []
-
-    def interrupt(*arguments: object) -> NoReturn:
-        looks.append(True)
-        raise LookupError("the dimension is not known yet")
-
-    operations = "getattribute index int float bool repr format eq ne lt le gt ge".split()
-    unknown = type("Unknown", (), {f"__{name}__": interrupt for name in operations})()
-    try:
-        unsized.with_dim(unknown)
-    except Exception as error:  # arithmetic with it is a TypeError
-        if not looks and isinstance(error, (ValueError, AssertionError)):
-            raise
