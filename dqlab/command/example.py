@@ -140,7 +140,7 @@ def compose_question(name: str, choices: Choices, folder: Path) -> str:
         raise Refused(f"--set: {refusal}")
     if table.excerpt and not table.excerpt.is_plain:
         click.echo(table.excerpt.format("--sheet").lstrip(), err=True)
-    for line in (describe_size(table, values), *table.notes, *(f"Warning: {text}" for text in table.warnings)):
+    for line in (describe_size(name, table, values), *table.notes, *(f"Warning: {text}" for text in table.warnings)):
         click.echo(line, err=True)
     return format_question(name, table, folder, values)
 

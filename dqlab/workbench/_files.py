@@ -52,6 +52,7 @@ class FilePicker:
         import ipywidgets as w
 
         self._say = say
+        self.arriving = ""  # the name of an upload, while `path` announces it
         self.upload = w.FileUpload(
             description="Choose the file",
             layout={"width": "calc(100% - 4px)"},
@@ -75,8 +76,11 @@ class FilePicker:
         if not self.upload.value:
             return
         try:
-            self.path.value = str(save_upload(*read_upload(self.upload)))
+            self.arriving, content = read_upload(self.upload)
+            self.path.value = str(save_upload(self.arriving, content))
         except OSError as error:
             self._say(f"The upload could not be saved in {FOLDER}: {error.strerror}. Enter the file's path instead.")
+        finally:
+            self.arriving = ""
         if not self._has_counter:
             self.upload.value = ()

@@ -350,6 +350,24 @@ def test_the_workbench_resumes_with_its_table_and_settings(folder, monkeypatch, 
     assert [page.find(column).value for column in ("age", "ward")] == [True, False]
 
 
+def test_tables_that_shared_their_columns_leave_out_at_least_the_same(monkeypatch, tmp_path):
+    """In release 0.17, `hiv` was unticked in clinic.csv, and ticked in followup.csv, which left out two others."""
+    folder = STORED / "shared-columns"
+    monkeypatch.chdir(tmp_path)
+    shutil.copytree(folder, "workbench-files")
+    expected = {"clinic.csv": {"hiv", "smoker"}, "followup.csv": {"smoker", "ward"}, "followup-2.csv": {"smoker"}}
+    for _ in range(2):  # the second time from the present format
+        page = Driver(dq.workbench.resume("breast_cancer", question="sgd"))
+        assert "reset" not in page.text and set(page.find("Table")._options_labels[3:]) == set(expected)
+        for name, left_out in expected.items():
+            page.enter("Table", name)
+            choice = page.bench._data.choice
+            assert (choice.target, choice.positive, set(choice.drop)) == ("state", "fit", left_out)
+    page.enter("age", False)
+    page.upload("followup.csv", (folder / "followup.csv").read_bytes() + b"1,2,3,4,fit\n")
+    assert page.bench._data.choice[1:4] == ("state", "fit", ("age", "smoker", "ward"))
+
+
 @for_every("curve", slow=True)
 def test_a_curve_on_a_workbook_gives_the_same_table(folder, tmp_path):
     printed = run_command("run", folder / "own.toml", "--out", tmp_path, "--jobs", 1)

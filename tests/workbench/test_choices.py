@@ -15,6 +15,7 @@ import dqlab as dq
 from dqlab.command import main
 from dqlab.command.workbench import write_notebook
 from dqlab.workbench._questions.catalogue import QUESTIONS
+from dqlab.workbench._table import TableChoice
 from tests.support.widgets import RESULTS, Driver
 
 N = 80
@@ -50,7 +51,8 @@ def test_a_column_stays_out_until_it_is_ticked_again(page):
         upload(page, frame)
         assert list_used(page) == {"age", "y"}
     page.enter("doctor", True)
-    upload(page, CLINIC[1:])
+    page.enter("Table", "wine")
+    upload(page, CLINIC)
     assert list_used(page) == {"age", "y", "doctor"}
 
 
@@ -62,18 +64,13 @@ def test_a_column_of_a_wide_table_is_found_by_its_name():
     assert page.bench._data.choice.drop == ("x68", "x69") and page.find("x67").value
 
 
-@pytest.mark.parametrize("name", ["clinic.csv", "corrected.csv"])
-@pytest.mark.parametrize("picks_target", [False, True])
-def test_a_wrong_upload_loses_only_what_is_chosen_anew(page, picks_target, name):
+def test_a_wrong_upload_loses_nothing(page):
     page.enter("age", False)
     page.enter("Split", 3)
     chosen = page.bench._data.choice
-    upload(page, CLINIC.set_axis(list("abcd"), axis=1), "other.csv")
-    if picks_target:
-        page.enter("Target column", "a")
-    upload(page, CLINIC[1:], name)
-    is_lost = picks_target and name != "clinic.csv"
-    assert page.bench._data.choice[1:] == chosen._replace(target=None if is_lost else "y")[1:]
+    upload(page, CLINIC.set_axis(list("abcd"), axis=1))
+    upload(page, CLINIC[1:])
+    assert page.bench._data.choice[1:] == chosen[1:]
 
 
 def test_rows_stay_trusted_while_they_are_unchanged(page):
@@ -167,6 +164,7 @@ def test_a_typo_in_the_call_is_an_error_until_another_file_is_opened(option):
     page = Driver(dq.workbench.resume("t.csv", **{option: "docter"}))
     assert "'docter' is not one of the columns" in page.bench._data.error
     upload(page, CLINIC)
+    page.enter("Target column", "y")
     assert list_used(page) == {"bmi", "y", "doctor"}
 
 
@@ -211,31 +209,69 @@ def test_a_box_shows_whether_its_column_is_used(page):
             assert page.find(name).value == (name in list_used(page)) == is_used
 
 
-def test_a_new_upload_starts_from_the_settings_on_the_page(page):
-    page.enter("Row limit", 50)
-    upload(page, CLINIC.rename(columns={"y": "z"}), "other.csv")
-    page.enter("Target column", "age")
-    page.enter("Row limit", 70)
-    upload(page, CLINIC, "third.csv")
-    assert [page.find(label).value for label in ("Target column", "Row limit")] == ["age", 70]
-    page.enter("Table", "wine")
-    page.enter("Split", 4)
-    upload(page, CLINIC[1:], "fourth.csv")
-    assert [page.find(label).value for label in ("Split", "Row limit")] == [4, 3000]
+def test_a_new_table_takes_over_only_the_names_that_are_left_out(page):
+    for label, value in {"Row limit": 50, "Split": 4, "doctor": False}.items():
+        page.enter(label, value)
+    upload(page, CLINIC, "clinic-2024.csv")
+    assert page.bench._data.choice[1:] == TableChoice("", drop=("doctor",))[1:]
+    page.enter("Target column", "y")
+    assert "Left out column &#x27;doctor&#x27;, as in another table" in page.text
+    page.enter("doctor", True)
+    assert "another table" not in page.text
 
 
-@pytest.mark.parametrize("is_uploaded", [False, True])
-def test_a_column_that_was_left_out_does_not_return_as_an_earlier_target(page, is_uploaded):
+def test_a_column_that_was_left_out_does_not_return_as_the_target_of_an_upload(page):
     upload(page, CLINIC[1:])
     page.enter("Target column", "age")
     page.enter("y", False)
-    if is_uploaded:
-        upload(page, CLINIC)
-    else:
-        page.enter("Table", "clinic.csv")
+    page.enter("Table", "clinic.csv")
+    assert list_used(page) == set(CLINIC) and page.find("Target column").label == "y"
+    upload(page, CLINIC[2:])
     assert page.find("Target column").label == "none chosen" and "the target &#x27;y&#x27;" in page.text
     page.enter("Target column", "age")
     assert list_used(page) == {"age", "bmi", "doctor"}
+
+
+def test_a_column_stays_out_if_a_wrong_header_or_encoding_renames_it():
+    Path("t.csv").write_bytes(CLINIC.rename(columns={"bmi": "größe"}).to_csv(index=False).encode("cp1252"))
+    page = Driver(dq.workbench.ask("t.csv", "y", drop="größe", encoding="cp1252"))
+    chosen = page.bench._data.choice
+    page.enter("Encoding", "cp1251: Cyrillic")
+    assert list_used(page) == {"age", "y", "doctor"}
+    page.enter("Encoding", "cp1252: Western Europe")
+    page.enter("Skip rows", "1-1")
+    assert page.bench._data.choice.drop == ("1",)
+    page.enter("Skip rows", "")
+    assert page.bench._data.choice == chosen
+
+
+def test_the_page_says_if_a_column_that_was_left_out_may_have_been_renamed(page):
+    page.enter("doctor", False)
+    upload(page, CLINIC.rename(columns={"doctor": "physician"}))
+    assert "You left out column &#x27;doctor&#x27;, which this table now lacks" in page.text
+
+
+def test_a_sheet_keeps_its_columns_if_an_edit_moves_it_to_the_front():
+    def save(*sheets):
+        with pd.ExcelWriter("t.xlsx") as book:
+            for sheet in sheets:
+                CLINIC[len(sheets) :].to_excel(book, sheet_name=sheet, index=False)
+
+    save("A", "B")
+    page = Driver(dq.workbench.ask("t.xlsx", "y"))
+    for label, value in [("Sheet", "B"), ("Target column", "age"), ("doctor", False), ("Sheet", "first with a table")]:
+        page.enter(label, value)
+    assert list_used(page) == set(CLINIC)
+    for sheets in (["B", "A", "C"], ["renamed"]):
+        save(*sheets)
+        page.click("Export")
+        assert list_used(page) == {"age", "bmi", "y"} and page.find("Target column").label == "age"
+
+
+def test_the_columns_of_a_call_stay_out_if_its_path_is_mistyped():
+    page = Driver(dq.workbench.ask("clinc.csv", "y", drop="doctor"))
+    upload(page, CLINIC)
+    assert page.bench._data.choice.drop == ("doctor",) and "clinc.csv" not in page.find("Table")._options_labels
 
 
 def test_a_row_with_a_totals_label_can_be_trusted(page):
@@ -255,6 +291,7 @@ def test_a_restart_restores_all_questions_and_tables(monkeypatch):
     upload(page, CLINIC)
     page.enter("Target column", "y")
     upload(page, TWINS, "twins.csv")
+    page.enter("Target column", "y")
     page.enter("result (column 3)", False)
     for menus in page.bench._menus.values():
         for menu in menus.values():
@@ -282,6 +319,7 @@ def test_settings_of_release_0_15_with_an_absent_name_or_a_position_open():
     page = run_first_cell()
     assert list_used(page) == {"age", "y"}
     upload(page, CLINIC)
+    page.enter("Target column", "y")
     assert list_used(page) == {"age", "bmi", "y"}
 
 

@@ -54,10 +54,24 @@ def test_negative_nines_are_gaps_and_the_file_says_so(frame, code, target):
 
 @pytest.mark.parametrize("code", [9999, -200])
 def test_another_code_is_asked_about(frame, code):
-    with pytest.raises(UnusableTable, match=f"'age' has {code} in 10 rows.* gaps='age'.* drop='age'.* keep='age'"):
+    with pytest.raises(
+        UnusableTable, match=f"'age' has {code} in 10 rows.*code for gaps.* gaps='age'.* drop='age'.* keep='age'"
+    ):
         prepare(with_code(frame, code))
     assert_same(prepare(with_code(frame, code), gaps=("age",)), prepare(with_code(frame, np.nan)))
     assert "gaps" not in prepare(with_code(frame, code), keep=("age",)).keys
+
+
+@pytest.mark.parametrize("target", ["y", "age"])
+def test_a_single_cell_that_may_be_a_code_gets_a_warning_and_a_menu(frame, target):
+    def with_cell(value):
+        return frame.assign(age=frame["age"].mask(frame.index == 3, value))
+
+    assert "code for gaps. It was used as it is." in prepare(with_cell(999), target).warnings[0]
+    assert_same(prepare(with_cell(np.nan), target), prepare(with_cell(999), target, gaps=("*",)))
+    page = Driver(dq.workbench.ask("t.csv", target))
+    page.enter("What to do", "Treat that number as a gap")
+    assert page.bench._data.table.keys["gaps"] == [["age", 999]] and "used as it is" not in page.text
 
 
 def test_prices_and_years_are_not_touched(frame):
@@ -190,9 +204,10 @@ def test_a_look_at_another_sheet_loses_nothing(frame):
     Path("t.xlsx").write_bytes(content.getvalue())
     page = Driver(dq.workbench.ask("t.xlsx", "y", drop="dose"))
     page.enter("Sheet", "2021")
+    page.enter("Target column", "y")
     assert "75 training rows" in page.text and "1 feature " in page.text
     page.enter("Sheet", "other")
-    assert "the target &#x27;y&#x27;" in page.text
+    assert "choose the column to predict" in page.text
     page.enter("Sheet", "2020")
     assert page.bench._data.choice[1:4] == ("y", None, ("dose",))
 

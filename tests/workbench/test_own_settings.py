@@ -1,7 +1,6 @@
 """Each table keeps its own settings, a restart loses only what is refused, and an export names no unused column."""
 
 import json
-import random
 import re
 from pathlib import Path
 
@@ -54,7 +53,6 @@ def page():
 def test_a_table_returns_with_its_own_settings(page, way, restarts):
     own = read_choice(page)
     upload(page, "games.csv")
-    assert "the target &#x27;outcome&#x27;; the class &#x27;watch&#x27;" in page.text
     page.enter("Target column", "won")
     page.enter("Split", 5)
     other = read_choice(page)
@@ -96,32 +94,6 @@ def test_each_sheet_keeps_its_settings_over_a_restart():
     assert read_choice(page).target == "outcome"
 
 
-@pytest.mark.parametrize("seed", range(2))
-def test_whatever_happens_in_other_tables_only_their_ticks_reach_this_one(seed):
-    rng = random.Random(seed)
-    page = restart()
-    left = {}  # the tables' last choices
-    ticked = {name: set() for name in FRAMES}  # the names whose boxes were clicked in other tables since then
-    for _ in range(12):
-        name = rng.choice(list(FRAMES))
-        upload(page, name)
-        if name in left:
-            old, new = left[name], read_choice(page)
-            assert set(old.drop) ^ set(new.drop) <= ticked[name] and (old.rows, old.split) == (new.rows, new.split)
-            assert new.target == old.target or (
-                new.target is None and old.target in ticked[name] and old.target in new.drop
-            )
-        ticked[name].clear()
-        page.enter("Split", rng.randrange(9))
-        page.enter("Target column", rng.choice(page.find("Target column")._options_labels))
-        box = rng.choice(page.bench._data._boxes._shown)
-        page.enter(box.label, not box.is_used)
-        for other in ticked.keys() - {name}:
-            ticked[other].add(box.key)
-        left[name] = read_choice(page)
-        page = restart() if rng.random() < 0.3 else page
-
-
 @pytest.mark.parametrize(
     ("label", "value", "field"), [("Row limit", 0, "rows"), ("Split", -1, "split"), ("Skip rows", "7", "skip")]
 )
@@ -158,7 +130,7 @@ def test_any_damaged_value_leaves_the_others(page, junk):
         saved = read_settings(file)
         assert saved.controls["sgd"]["radius"] == 30 and (saved.choice == whole.choice or saved.tables == whole.tables)
         if len(parents) == 0 or parents == ["arguments"]:
-            assert "bmi" in restart().bench._data._memory.left_out
+            assert "bmi" in restart().bench._data.visits.list_left_out()
 
 
 @pytest.mark.parametrize("damage", [b"", b"\xff{", b"[]", b'{"arguments": {"table": "wine", "rows": 0}'])
@@ -178,10 +150,9 @@ def test_the_tables_of_release_0_16_return_with_their_settings(page):
     own = read_choice(page)
     upload(page, "games.csv")
     page.enter("Target column", "age")
-    content = json.loads(find_file().read_text())
-    del content["sheets"]
-    content["tables"] = [{field: table[field] for field in own._fields} for table in content["tables"][3:]]
-    find_file().write_text(json.dumps(content))
+    arguments = json.loads(find_file().read_text())["arguments"]
+    tables = [own._asdict(), read_choice(page)._asdict()]
+    find_file().write_text(json.dumps({"arguments": arguments, "left_out": ["bmi"], "stamp": None, "tables": tables}))
     page = restart()
     assert "reset" not in page.text
     page.enter("Table", "clinic.csv")

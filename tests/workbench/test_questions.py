@@ -122,6 +122,13 @@ def test_going_back_restores_a_result_and_an_edit_of_the_file_outdates_it(clinic
     page.assert_no_result()
 
 
+@pytest.mark.parametrize("name", QUESTIONS)
+def test_the_page_names_a_ridge_only_if_the_problem_has_one(name):
+    problem = QUESTIONS[name].design(prepare_table(stored.TABLE), QUESTIONS[name].defaults).problem
+    has_ridge = bool(problem.get("ridge") or problem.get("strength"))
+    assert ("With a ridge of" in dq.workbench.ask(question=name)._about_table.value) == has_ridge
+
+
 def test_columns_can_be_left_out_and_a_second_upload_overwrites_nothing(clinic):
     page = Driver(dq.workbench.ask(clinic, "state"))
     assert "5 features" in page.text

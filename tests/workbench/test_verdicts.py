@@ -105,7 +105,23 @@ def test_stragglers(is_flat):
     ).sentence
     assert "exact messages, the deadline beats waiting" in sentence
     assert "quantized messages, waiting or a deadline is undecided" in sentence
-    assert ("flattened" in sentence) == is_flat
+    assert ("flattened" in sentence) == is_flat and sentence.startswith("No with exact messages. ")
+
+
+@pytest.mark.parametrize(
+    ("gaps", "answer"),
+    [
+        ([0.1, 0.01, 0.1, 0.01], "No."),
+        ([0.01, 0.1, 0.01, 0.1], "Yes."),
+        ([0.01, 0.1, 0.1, 0.01], "Yes with exact messages, and no with quantized messages."),
+        ([0.1, 0.1, 0.1, 0.1], "Neither yes nor no."),
+        ([0.9, 0.6, 0.9, 0.6], "Neither yes nor no."),  # no run has halved the gap
+    ],
+)
+def test_whether_nodes_should_wait_comes_first(gaps, answer):
+    names = [name for pair in verdicts.DEADLINE_PAIRS.values() for name in pair]
+    runs = {name: repeat(left=np.geomspace(1, gap, STEPS.size)) for name, gap in zip(names, gaps, strict=True)}
+    assert verdicts.judge_stragglers(plant(runs)).sentence.startswith(f"{answer} Smallest gap")
 
 
 def test_the_bits_of_one_setting_come_with_their_rate():
@@ -228,4 +244,5 @@ def test_the_most_zeros():
     points = {"a @ 1": (0.2, 0.97), "a @ 2": (0.6, 0.96), "a @ 3": (0.9, 0.9), "b @ 1": (0.7, 0.96), "c": (0.95, 0.8)}
     compared = plant({name: repeat(zeros=x, accuracy=y) for name, (x, y) in points.items()}, "loss")
     sentence = tradeoffs.trace_sparsity(compared).verdict.sentence
-    assert "best (97.0%)" in sentence and sentence.endswith(": b at least 70%; a 60%; c never that accurate.")
+    assert sentence.startswith("Most zero weights in an accurate model: b at least 70%; a 60%; c never accurate. ")
+    assert "best (97.0%)" in sentence

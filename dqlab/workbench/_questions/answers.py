@@ -164,12 +164,14 @@ def name_table(table: Table) -> str:
     return ", ".join([*parts, f"split {table.split}"])
 
 
-def describe_size(table: Table, values: Mapping[str, Value]) -> str:
-    ridge = float(values.get("ridge", RIDGE))
+def describe_size(question: str, table: Table, values: Mapping[str, Value]) -> str:
     rows, dim = table.X.shape
-    return (
+    size = (
         f"Logistic regression on {table.name}: {rows:,} training rows, {table.test_rows:,} test rows, "
-        f"{dim - 1:,} feature{'s' * (dim > 2)} and an intercept. "
-        f"With a ridge of {ridge:g}, the condition number is κ = {compute_kappa(table.X, ridge):.3g}; "
-        "a larger κ needs more steps."
+        f"{dim - 1:,} feature{'s' * (dim > 2)} and an intercept."
     )
+    if not QUESTIONS[question].has_ridge:
+        return size
+    ridge = float(values.get("ridge", RIDGE))
+    kappa = compute_kappa(table.X, ridge)
+    return f"{size} With a ridge of {ridge:g}, the condition number is κ = {kappa:.3g}; a larger κ needs more steps."

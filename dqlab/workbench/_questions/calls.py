@@ -136,7 +136,7 @@ def resume(
         del fields["categorical"]  # only a DataFrame has it
         page = ask(fields.pop("source"), question=saved.question, **fields)
     if isinstance(page, QuestionsPage):
-        if saved.choice or saved.tables or saved.controls or saved.memory.left_out:
+        if saved.choice or saved.tables or saved.controls:
             page._restore(saved)
         page._remember(file, saved)
     return page

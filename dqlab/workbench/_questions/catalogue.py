@@ -139,6 +139,7 @@ QUESTIONS = {
             "point in the grey area. A coordinate is one weight of the model.",
             "Choose p = ∞, press Vary, and compare the bits of SimQ+.",
         ),
+        has_ridge=False,
         chapter="precision/simq-plus.ipynb",
         chapter_title="SimQ⁺ and counting types",
         assumptions="One worker sends the gradient of one row per step, and the downlink is free. There is no ridge: "
@@ -210,6 +211,7 @@ QUESTIONS = {
             "the grey band: its sparsest model that is nearly as accurate as the best.",
             "Choose another split and press Vary, to see how much the answer depends on the test rows.",
         ),
+        has_ridge=False,
         chapter="adaptive/qcmd-and-qrda.ipynb",
         chapter_title="QCMD and QRDA",
         assumptions="CMD is composite mirror descent and RDA regularised dual averaging; feedback sends rounding "

@@ -29,7 +29,7 @@ from .duration import render_durations
 from .files import format_closing, format_opening, tabulate_answer
 from .question import check_workers
 from .reports import render_document, render_question, render_result, render_table
-from .settings_file import Saved, name_copy
+from .settings_file import Saved, name_copy, write_table
 from .table_controls import TableControls
 
 UNUSABLE = "The table cannot be used yet: see the marked message above."
@@ -101,7 +101,7 @@ class QuestionsPage(LivePage[Settings]):
 
     def _restore(self, saved: Saved) -> None:
         """Restore the settings that the arguments of `ask` cannot express."""
-        self._data.restore_state(saved)
+        self._data.restore(saved.tables)
         for name, values in saved.controls.items():
             for key, value in values.items():
                 self._menus[name][key].value = value
@@ -125,7 +125,8 @@ class QuestionsPage(LivePage[Settings]):
         arguments = {"table": settings.choice.source, "target": settings.choice.target} | list_keywords(settings)
         controls = {name: {key: menu.value for key, menu in menus.items()} for name, menus in self._menus.items()}
         saved = {"arguments": arguments, "controls": controls, "varied": self._is_varied}
-        return json.dumps(saved | self._data.save_state(), indent=1).encode()
+        tables = [write_table(table) for table in self._data.visits.tables.values()]
+        return json.dumps(saved | {"table_settings": tables}, indent=1).encode()
 
     def _save_settings(self, file: Path) -> None:
         is_mistyped = self._data.stamp is None and self._data.choice.source not in SHIPPED
@@ -168,7 +169,7 @@ class QuestionsPage(LivePage[Settings]):
         self._duration.value = ""
         if table and not self._find_obstacle(settings):
             self._duration.value = render_durations(settings.question, table, menus) + COMPILING
-        self._about_table.value = render_table(table, settings.values) if table else ""
+        self._about_table.value = render_table(settings.question, table, settings.values) if table else ""
         columns = render_columns(table) if table else ""
         self._columns_above.value = columns if settings.stamp else ""
         self._columns_below.value = "" if settings.stamp else columns

@@ -66,6 +66,7 @@ class Question(NamedTuple):
     chapter_title: str
     assumptions: str
     curve: Curve | None = None
+    has_ridge: bool = True
     links: Mapping[str, str] = {}  # the chapters that the assumptions name, by their titles
     distributed: Question | None = None  # takes its place if the control "workers" is above 1
 

@@ -39,9 +39,9 @@ def render_result(answer: Answer) -> str:
     return f"<p><small>{html.escape(heading)}</small></p>{render_answer(answer)}"
 
 
-def render_table(table: Table, values: Mapping[str, Value]) -> str:
+def render_table(question: str, table: Table, values: Mapping[str, Value]) -> str:
     notes = "".join(f"<li>{html.escape(note)}</li>" for note in table.notes)
-    size = html.escape(describe_size(table, values))
+    size = html.escape(describe_size(question, table, values))
     return f'{render_warnings(table.warnings)}<p>{size}</p><ul style="padding-left:1.2em">{notes}</ul>'
 
 
@@ -72,7 +72,7 @@ def render_document(answer: Answer, table: Table) -> str:
     question = QUESTIONS[answer.question].select(answer.values)
     return (
         f"<h1>{html.escape(question.title)}</h1>{render_result(answer)}"
-        f"<h2>The data</h2>{render_table(table, answer.values)}{render_columns(table)}"
+        f"<h2>The data</h2>{render_table(answer.question, table, answer.values)}{render_columns(table)}"
         f"<h2>Assumptions</h2><p>{html.escape(question.assumptions)}</p>"
         f"<p>Made with dqlab, whose book has the chapter <i>{question.chapter_title}</i> on these methods.</p>"
     )

@@ -1,7 +1,7 @@
 """Read the settings that a page saved. A value that is refused resets only itself.
 
-Release 0.15 wrote `arguments` and `left_out`; 0.16 added `controls`, `varied`, `decisions`, `target`, `stamp` and
-`tables`; and 0.17 `sheets`, and a `stamp` and `left_out` for each table.
+A page writes `arguments`, `controls`, `varied` and `table_settings`. In place of the last, releases 0.15 to 0.17 wrote
+`left_out` for all tables together; 0.16 added `stamp` and `tables`, and 0.17 `sheets`.
 """
 
 from __future__ import annotations
@@ -18,9 +18,9 @@ from ...tables.skipping import parse_ranges
 from .._files import Stamp
 from .._table import TableChoice
 from .._table.choice import check_numbers
-from .._table.memory import ColumnMemory
-from .._table.visits import Visit
+from .._table.memory import TableMemory
 from .catalogue import QUESTIONS, Value
+from .shared_settings import Shared, Visit, divide_settings
 
 LISTS = {"drop": str, "gaps": str, "keep": str, "categorical": int}  # the fields of a choice that are tuples
 SCALARS = {"rows": int, "split": int, "trust_rows": bool}  # all others are texts
@@ -34,11 +34,8 @@ class Saved:
     question: str = "bits"
     controls: dict[str, dict[str, Value]] = dataclasses.field(default_factory=dict)
     varied: dict[str, bool] = dataclasses.field(default_factory=dict)
-    memory: ColumnMemory = dataclasses.field(default_factory=ColumnMemory)
-    has_names: bool = False  # whether `memory` is complete; release 0.15 knew only the columns that were left out
-    stamp: Stamp | None = None
-    tables: list[Visit] = dataclasses.field(default_factory=list)
-    sheets: list[tuple[str, Visit]] = dataclasses.field(default_factory=list)
+    tables: list[TableMemory] = dataclasses.field(default_factory=list)
+    shared: Shared = dataclasses.field(default_factory=Shared)
     refused: list[str] = dataclasses.field(default_factory=list)
 
 
@@ -51,15 +48,17 @@ def read_settings(file: Path) -> Saved:
     except (OSError, ValueError) as error:
         saved.refused.append(f"everything ({error})")
         return saved
-    saved.has_names = "stamp" in content and isinstance(content.get("left_out"), list)
     for part, read in PARTS.items():
-        if part in content or part in ("arguments", "left_out"):
+        if part in content or part == "arguments":
             _attempt(saved, part, functools.partial(read, saved, content.get(part)))
+    if "table_settings" not in content:
+        saved.tables = divide_settings(saved.shared, saved.choice)
     return saved
 
 
-def write_visit(visit: Visit) -> dict[str, object]:
-    return visit.choice._asdict() | {"stamp": visit.stamp, "left_out": sorted(visit.left_out)}
+def write_table(table: TableMemory) -> dict[str, object]:
+    sets = {field: sorted(getattr(table, field)) for field in ("left_out", "places", "seen")}
+    return table._asdict() | sets | {"choice": table.choice._asdict()}
 
 
 def name_copy(file: Path) -> Path:
@@ -122,6 +121,24 @@ def _read_visit(saved: Saved, stored: object) -> Visit:
     return Visit(_read_choice(saved, fields.pop("source", None), fields), stamp, frozenset(left_out or ()))
 
 
+def _read_table(saved: Saved, stored: object) -> TableMemory:
+    """Only a value of its choice can be reset: a part of the rest might bring back a column."""
+    fields = _expect(stored, dict)
+    choice = dict(_expect(fields.get("choice"), dict))
+    left_out, seen = ([_expect(name, str) for name in _expect(fields.get(key), list)] for key in ("left_out", "seen"))
+    return TableMemory(
+        choice=_read_choice(saved, choice.pop("source", None), choice),
+        sheet=_expect(fields.get("sheet"), str),
+        upload=_expect(fields.get("upload"), str),
+        stamp=_read_stamp(fields.get("stamp")),
+        left_out=frozenset(left_out),
+        places=frozenset((_expect(name, str), _expect(j, int)) for name, j in _expect(fields.get("places"), list)),
+        seen=frozenset(seen),
+        is_typed=_expect(fields.get("is_typed"), bool),
+        is_listed=_expect(fields.get("is_listed"), bool),
+    )
+
+
 def _read_question(name: object) -> str:
     if name not in tuple(QUESTIONS):
         raise ValueError(f"expected one of {', '.join(QUESTIONS)}, got {name!r:.40}")
@@ -155,41 +172,36 @@ def _read_varied(saved: Saved, stored: object) -> None:
     saved.varied |= {name: value is True for name, value in _expect(stored, dict).items()}
 
 
+def _read_table_settings(saved: Saved, stored: object) -> None:
+    for fields in _expect(stored, list):
+        if table := _attempt(saved, "table", functools.partial(_read_table, saved, fields)):
+            saved.tables.append(table)
+
+
 def _read_left_out(saved: Saved, stored: object) -> None:
-    saved.memory.left_out = _read_names(saved, stored)
-
-
-def _read_decisions(saved: Saved, stored: object) -> None:
-    saved.memory.decisions = {name: one for name, one in _expect(stored, dict).items() if one in ("gaps", "keep")}
-
-
-def _read_target(saved: Saved, stored: object) -> None:
-    saved.memory.target = _read_field("target", stored)
+    saved.shared.left_out = frozenset(_read_names(saved, stored))
 
 
 def _read_own_stamp(saved: Saved, stored: object) -> None:
-    saved.stamp = _read_stamp(stored)
+    saved.shared.stamp = _read_stamp(stored)
 
 
 def _read_tables(saved: Saved, stored: object) -> None:
-    for fields in _expect(stored, list):
-        if visit := _attempt(saved, "table", functools.partial(_read_visit, saved, fields)):
-            saved.tables.append(visit)
+    _read_sheets(saved, [(None, fields) for fields in _expect(stored, list)])
 
 
 def _read_sheets(saved: Saved, stored: object) -> None:
     for sheet, fields in _expect(stored, list):
         if visit := _attempt(saved, "table", functools.partial(_read_visit, saved, fields)):
-            saved.sheets.append((str(sheet), visit))
+            saved.shared.visits.append((None if sheet is None else str(sheet), visit))
 
 
 PARTS: dict[str, Callable[[Saved, object], None]] = {  # later parts override earlier ones
     "arguments": _read_arguments,
     "controls": _read_controls,
     "varied": _read_varied,
+    "table_settings": _read_table_settings,
     "left_out": _read_left_out,
-    "decisions": _read_decisions,
-    "target": _read_target,
     "stamp": _read_own_stamp,
     "tables": _read_tables,
     "sheets": _read_sheets,

@@ -15,14 +15,12 @@ from ...tables.excerpts import Excerpt
 from .._files import FilePicker, Stamp, read_stamp, spell_control
 from .._page import FIELD
 from .._table import SHIPPED, Table, TableChoice, UnusableTable, list_columns, list_sheets, prepare_table, show_rows
-from .._table.carrying import carry_choices
-from .._table.choice import ALL, Suspect
-from .._table.memory import ColumnMemory, Names
-from .._table.reading import read_names
+from .._table.choice import Suspect, name_columns, quote
+from .._table.memory import Names, TableMemory
+from .._table.reading import find_sheet
 from .._table.reports import render_excerpt
-from .._table.visits import Arrival, Visit, Visits, continue_upload, return_to
+from .._table.visits import Visits, guess_upload
 from .column_boxes import Box, ColumnBoxes
-from .settings_file import Saved, write_visit
 from .suspect_menus import SuspectMenus
 
 if TYPE_CHECKING:
@@ -78,13 +76,11 @@ class TableControls:
         self._picker = picker
         self._excerpt: Excerpt | None = None
         self._suspects: Sequence[Suspect] = ()
-        self._memory = ColumnMemory()
+        read = find_sheet(first.source, first.sheet) or first.sheet or ""
+        self._memory = TableMemory(first, read, guess_upload(first.source), read_stamp(first.source), is_typed=True)
         self._names: Names = {}
-        self._version: object = None  # of the table whose columns `choice` lists
-        self._is_typed = True  # until all columns of the call are found: a name there may be a typo
-        self._visits = Visits()
-        # The last file that could be read; the next one starts from its choices.
-        self._last_file: tuple[TableChoice, Excerpt | None] = first, None
+        self._inherited: set[str] = set()  # the names that other tables have left out of this one since it was opened
+        self.visits = Visits()
         # The classes stay in the menu after an error.
         self._classes: dict[tuple[str, str | None, str | None], Sequence[str]] = {}
         self._is_displaying = False
@@ -102,14 +98,14 @@ class TableControls:
         skip.placeholder = "such as 1-4,6"
         skip.continuous_update = False
         self._rows = w.HTML()
-        self._dropped = w.HTML()
+        self._notice = w.HTML()
         self._refusal = w.HTML()
         self._menus = SuspectMenus(self._decide)
         self._boxes = ColumnBoxes(self._tick)
-        table = [source, picker.upload, picker.path, encoding, sheet, self._dropped, self._rows, skip, trust]
+        table = [source, picker.upload, picker.path, encoding, sheet, self._notice, self._rows, skip, trust]
         self.main = [*table, target, self._refusal, self._menus.widget, split]
         self.details = [*details, self._boxes.widget]
-        self._load(first)
+        self._load(self._memory)
         for name, widget in self._fields.items():
             widget.observe(lambda change, name=name: self._change(name, change["new"]), "value")
         picker.path.observe(lambda _: self._change("path", picker.read_path() or self.choice.source), "value")
@@ -117,77 +113,32 @@ class TableControls:
     def follow_file(self) -> None:
         """Read the file again if it has been edited."""
         if read_stamp(self.choice.source) != self.stamp:
-            self._load(self.choice)
+            self._load(self.visits.follow(self._memory))
 
-    def save_state(self) -> dict[str, object]:
-        """What `restore_state` needs besides the choice, as JSON."""
-        return {
-            "left_out": sorted(self._memory.left_out),
-            "decisions": self._memory.decisions,
-            "target": self._memory.target,
-            "stamp": self.stamp,
-            "tables": [write_visit(visit) for visit in self._visits.tables.values()],
-            "sheets": [(sheet, write_visit(visit)) for (_, sheet), visit in self._visits.recent.items()],
-        }
-
-    def restore_state(self, saved: Saved) -> None:
-        """Continue with the choices that were made before a restart."""
-        has_names = saved.has_names and saved.choice is not None
-        if has_names:  # what the call has taught may be wrong, if the file's columns have moved
-            self._memory = saved.memory
-        else:
-            self._memory.left_out |= saved.memory.left_out
-        self._visits = Visits()
-        for sheet, visit in [*saved.sheets, *((None, visit) for visit in saved.tables)]:
-            if visit.choice.source in SHIPPED or read_stamp(visit.choice.source):
-                self._visits.tables.pop(visit.choice.source, None)  # the menu keeps its order
-                self._visits.record(visit, sheet)
-        if self.stamp is None or saved.stamp != self.stamp:  # its columns may have changed
-            self._is_typed = False
-            self._version = None
-            self.stamp = None if has_names else self.stamp
-        self._load(self.choice)
+    def restore(self, tables: Sequence[TableMemory]) -> None:
+        """Continue with the tables that the page had before a restart."""
+        self.visits = Visits(tables)
+        stored = self.visits.tables.get((self.choice.source, self._memory.sheet))
+        self._load(stored.change(sheet=self.choice.sheet) if stored else self._memory)
 
     def _change(self, field: str, value: str | int) -> None:
         if self._is_displaying:
             return
-        dropped: list[str] = []
         if field in ("source", "path", "sheet"):
-            self._is_typed = False
-            choice, dropped = self._switch_table(field, str(value))
-        elif field == "target":
-            choice = self._memory.choose_target(self.choice, self._names, str(value) or None)
+            self._switch_table(field, str(value))
         else:
-            changed: dict[str, Any] = {field: None if value == "" else value}
-            choice = self.choice._replace(**changed)
-        self._load(choice, dropped)
+            memory = self.visits.follow(self._memory).change(**{field: None if value == "" else value})
+            if field == "target":
+                memory = memory.change(positive=None, drop=tuple(key for key in memory.choice.drop if key != value))
+            self._load(memory)
         self._notify()
 
-    def _switch_table(self, field: str, value: str) -> Arrival:
-        """A table or a sheet returns as it was left. A new one starts from its earlier version, or from the page."""
+    def _switch_table(self, field: str, value: str) -> None:
+        self._say(f"Reading {Path(self.choice.source if field == 'sheet' else value).name} …")
         if field == "sheet":
-            choice = TableChoice(self.choice.source, sheet=value or None)
+            self._load(*self.visits.open_sheet(self.choice.source, value or None, self._memory.upload))
         else:
-            choice = TableChoice(self._visits.find_source(value))
-        self._say(f"Reading {Path(choice.source).name} …")
-        if field != "sheet" and choice.source in self._visits.tables:
-            return self._return_to(self._visits.tables[choice.source])
-        if field == "sheet" and (excerpt := show_rows(choice)):
-            if visit := self._visits.recent.get((choice.source, excerpt.sheet)):
-                return self._return_to(visit._replace(choice=visit.choice._replace(sheet=choice.sheet)))
-        choice = choice._replace(rows=self.choice.rows, split=self.choice.split)
-        if read_stamp(choice.source) is None:
-            return choice, []
-        earlier = self._visits.find_earlier_upload(choice.source)
-        if field != "sheet" and earlier and earlier.choice != self.choice:
-            return continue_upload(earlier, choice.source, self._memory)
-        return carry_choices(*self._last_file, choice, self._memory)
-
-    def _return_to(self, visit: Visit) -> Arrival:
-        choice, dropped = return_to(visit, self._memory)
-        # Its columns are settled, so `_find_columns` must not take those of the last table.
-        self._version = choice.source, choice.sheet, read_stamp(choice.source), read_names(choice)
-        return choice, dropped
+            self._load(*self.visits.open_file(value, self._picker.arriving))
 
     def _tick(self, column: str, is_used: bool) -> None:
         self._decide(column, "" if is_used else "drop")
@@ -197,11 +148,10 @@ class TableControls:
     def _decide(self, column: str, decision: str) -> None:
         if self._is_displaying:
             return
-        if column == ALL:  # for other tables, it stands only for the columns that it is about now
-            for suspect in self._suspects:
-                if not suspect.decision:
-                    self._memory.decide(self.choice, self._names, suspect.column, decision)
-        self._load(self._memory.decide(self.choice, self._names, column, decision))
+        self._memory = self._memory.decide(self._names, column, decision)
+        self.visits.record(self._memory)
+        self._inherited.discard(self._names.get(column, column).casefold())
+        self._load(self.visits.follow(self._memory))
         self._notify()
 
     def _list_unused(self) -> set[str]:
@@ -218,30 +168,17 @@ class TableControls:
         indices = [keys[j] for j in find_indices(list(self._names.values()))]
         return {*indices, *(one.column for one in self._suspects)}.difference(self.choice.keep)
 
-    def _find_columns(self, choice: TableChoice) -> TableChoice:
-        """The choice with the columns that the remembered names have in this version of the table."""
-        stamp = read_stamp(choice.source)
-        if not self._is_typed and choice.source == self.choice.source and stamp and stamp != self.stamp:
-            choice = choice._replace(target=self._memory.target)  # a number may now mean another column
-        self.stamp = stamp
-        self._names = names = read_names(choice)
-        version = choice.source, choice.sheet, stamp, names
-        if self._is_typed:
-            choice = self._memory.learn(choice, names)
-            typed = {*choice.drop, *choice.gaps, *choice.keep, choice.target} - {ALL, None}
-            self._is_typed = not typed <= names.keys()
-        elif names and version != self._version:
-            choice = self._memory.apply(choice, names, is_file=stamp is not None)
-        self._version = version
-        self._memory.note_target(choice, names)
-        return choice
-
-    def _load(self, choice: TableChoice, dropped: Sequence[str] = ()) -> None:
-        was_mistyped = bool(self.error) and self.stamp is None and self.choice.source not in SHIPPED
-        if was_mistyped:
-            self._visits.tables.pop(self.choice.source, None)
-        self._say(f"Reading {Path(choice.source).name} …")
-        self.choice = choice = self._find_columns(choice)
+    def _load(self, memory: TableMemory, dropped: Sequence[str] = ()) -> None:
+        self._say(f"Reading {Path(memory.choice.source).name} …")
+        if (memory.choice.source, memory.sheet) != (self._memory.choice.source, self._memory.sheet):
+            self._inherited = set()
+        self.stamp = read_stamp(memory.choice.source)
+        wanted = memory.choice
+        elsewhere = self.visits.list_left_out()
+        own = self.visits.list_own(memory)
+        memory, self._names = memory.find_columns(elsewhere)
+        self._inherited |= (memory.left_out & elsewhere) - own
+        self.choice = choice = memory.apply(self._names)
         target = choice.source, choice.sheet, choice.target
         try:
             self.table = prepare_table(choice)
@@ -257,17 +194,29 @@ class TableControls:
             self._excerpt = error.excerpt if error.excerpt and error.excerpt.is_whole else show_rows(choice)
             self._suspects = error.suspects
             self._classes[target] = error.classes or self._classes.get(target, ())
-        if self.stamp and self._names:
-            self._last_file = choice, self._excerpt
-        visit = Visit(choice, self.stamp, frozenset(self._memory.left_out))
-        self._visits.record(visit, self._excerpt.sheet if self._excerpt else None)
-        notice = html.escape(f"Dropped, since they do not apply here: {'; '.join(dropped)}.")
-        self._dropped.value = f'<p role="status">{notice}</p>' if dropped else ""
+        is_table = bool(self.table or self._names) and self._refused != "source"
+        self._memory = memory._replace(is_listed=memory.is_listed or is_table)
+        self.visits.record(self._memory)
+        self._notice.value = self._render_notice(wanted, dropped)
         self._is_displaying = True
         try:
             self._display()
         finally:
             self._is_displaying = False
+
+    def _render_notice(self, wanted: TableChoice, dropped: Sequence[str]) -> str:
+        """Whatever the user has not chosen in this table, or has chosen in vain."""
+        sentences = []
+        if inherited := [key for key in self.choice.drop if self._names.get(key, key).casefold() in self._inherited]:
+            sentences.append(f"Left out {name_columns(inherited)}, as in another table. A tick below undoes that.")
+        if missing := self._memory.list_missing(self._names):
+            sentences.append(f"You left out {name_columns(missing)}, which this table now lacks. Untick any new name.")
+        if wanted.target and not self.choice.target:
+            dropped = [*dropped, f"the target {quote(wanted.target)}"]
+            dropped += [f"the class {quote(wanted.positive)}"] if wanted.positive else []
+        if dropped:
+            sentences.append(f"Dropped, since they do not apply here: {'; '.join(dropped)}.")
+        return f'<p role="status">{html.escape(" ".join(sentences))}</p>' if sentences else ""
 
     def _display(self) -> None:
         choice = self.choice
@@ -278,7 +227,7 @@ class TableControls:
             columns = list_columns(choice)
         is_file = self.stamp is not None
         source, encoding, sheet, skip, trust, target, split, positive, rows = self._fields.values()
-        paths = list(self._visits.tables)
+        paths = self.visits.list_sources(choice.source)
         names = [Path(path).name for path in paths]
         labels = names if len(set(names)) == len(names) else paths
         source.options = list(zip(labels, paths, strict=True))

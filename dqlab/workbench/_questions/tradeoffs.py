@@ -244,10 +244,11 @@ def trace_sparsity(compared: Comparison) -> Tradeoff:
         for name in rows
         if (point := most.get(name))
     }
-    answers |= {name: "never that accurate" for name in rows if name not in most}
+    answers |= {name: "never accurate" for name in rows if name not in most}
     sentence = (
-        "Most zero weights (the intercept counts as one), of the penalties tried, at "
-        f"{describe_accurate(accuracies.best, accuracies.guessing)}: {list_answers(answers)}."
+        f"Most zero weights in an accurate model: {list_answers(answers)}. "
+        f"Accurate means {describe_accurate(accuracies.best, accuracies.guessing)}. "
+        "Only the curve's penalties were tried, and the intercept counts as a weight."
     )
     columns = {
         "Most zero weights": answers,

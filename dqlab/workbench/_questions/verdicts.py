@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
@@ -95,22 +95,35 @@ def judge_gap(compared: Comparison) -> Verdict:
 def judge_stragglers(compared: Comparison) -> Verdict:
     sentence, columns, rows = judge_gap(compared)
     sound = set(tabulate_scores(compared, score_progress(compared)))
+    should_wait = {}  # by the kind of messages, where the trials tell
     for messages, (waiting, timed) in DEADLINE_PAIRS.items():
         leaders = find_closest(compared, [waiting, timed])
         if leaders is None or not {waiting, timed} <= sound:  # an edited file may lack one, or one may have failed
             continue
         if len(leaders.names) == 1:
-            outcome = "waiting beats the deadline" if leaders.names == [waiting] else "the deadline beats waiting"
+            should_wait[messages] = leaders.names == [waiting]
+            outcome = "waiting beats the deadline" if should_wait[messages] else "the deadline beats waiting"
         else:
             outcome = "waiting or a deadline is undecided" if leaders.undecided else "waiting and the deadline tie"
         sentence += f" With {messages} messages, {outcome}."
     if sound and compared.sweep.frame["log_error"].min() > np.log10(0.5):
         sentence += " No run has halved the gap, so this says little: try a larger budget."
+        should_wait = {}
     elif sound and have_flattened(compared.sweep.frame):
         sentence += " All curves have flattened by the end, so this compares their levels and not their speeds."
     if epsilons := {name: f"{own['epsilon']:g}" for name, own in compared.settings.items() if "epsilon" in own}:
         columns["ε"] = epsilons
-    return Verdict(sentence, columns, rows)
+    return Verdict(f"{say_yes_or_no(should_wait)} {sentence}", columns, rows)
+
+
+def say_yes_or_no(should_wait: Mapping[str, bool]) -> str:
+    """The answer to "Should nodes wait?", from that for each kind of messages."""
+    if not should_wait:
+        return "Neither yes nor no."
+    words = {messages: "yes" if waits else "no" for messages, waits in should_wait.items()}
+    if len(words) == len(DEADLINE_PAIRS) and len(set(words.values())) == 1:
+        return f"{words['exact'].capitalize()}."
+    return ", and ".join(f"{word} with {messages} messages" for messages, word in words.items()).capitalize() + "."
 
 
 def judge_workers(compared: Comparison) -> Verdict:

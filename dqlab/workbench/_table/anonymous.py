@@ -7,7 +7,6 @@ from typing import cast
 
 from ...data.survey.columns import Key
 from .choice import ALL, Table, TableChoice
-from .memory import DECISIONS
 from .reading import find_column, read_names
 
 
@@ -22,7 +21,7 @@ def hide_names(table: Table, choice: TableChoice) -> tuple[Table, TableChoice]:
         key = str(find_column(typed, keys, "drop"))
         return _number_column(key, keys) if key in left_out else typed
 
-    drop, gaps, keep = (tuple(map(hide, getattr(choice, field))) for field in DECISIONS)
+    drop, gaps, keep = (tuple(map(hide, typed)) for typed in (choice.drop, choice.gaps, choice.keep))
     table = table._replace(
         notes=tuple(table.anonymous_notes.get(note, note) for note in table.notes),
         columns=tuple(column for column in table.columns if column.is_used),

@@ -1,54 +1,40 @@
-"""Carry the user's choices over to a corrected file or another sheet, as far as they still apply."""
+"""Carry the user's choices over to a corrected file, as far as they still apply."""
 
 from __future__ import annotations
-
-import contextlib
-from collections.abc import Sequence
 
 from ...tables.excerpts import NAMES, Excerpt
 from ...tables.skipping import parse_ranges
 from .choice import TableChoice, UnusableTable, quote
-from .memory import ColumnMemory
+from .memory import TableMemory
 from .planning import prepare_table
-from .reading import list_columns, list_sheets, read_names, show_rows
+from .reading import show_rows
 
 
-def carry_choices(
-    old: TableChoice, shown: Excerpt | None, new: TableChoice, memory: ColumnMemory
-) -> tuple[TableChoice, list[str]]:
-    """The choice of the table `new` with the settings of `old`, and phrases for those that were dropped.
-
-    `shown` has the rows of the old table.
-    """
+def carry_choices(earlier: TableMemory, table: TableMemory) -> tuple[TableMemory, list[str]]:
+    """The table with the settings of its `earlier` version, and phrases for those that were dropped."""
+    old = earlier.choice
     dropped = []
-    new = new._replace(target=memory.target, positive=old.positive)
+    new = old._replace(source=table.choice.source, sheet=table.choice.sheet, encoding=None, skip=None, trust_rows=False)
     if old.encoding and _find_refused(new) == "encoding":
         new = new._replace(encoding=old.encoding)
-    if old.sheet and new.source != old.source:
-        if old.sheet in _try_sheets(new):
-            new = new._replace(sheet=old.sheet)
-        else:
-            dropped.append(f"the sheet {quote(old.sheet)}")
-    if old.skip and _skips_alike(old.skip, shown, show_rows(new._replace(skip=old.skip))):
+    if old.skip and _skips_alike(old.skip, show_rows(old), show_rows(new._replace(skip=old.skip))):
         new = new._replace(skip=old.skip)
     elif old.skip:
         dropped.append(f"the skipped rows {old.skip}")
-    if names := read_names(new):
-        new = memory.apply(new, names, is_file=True)
-    with contextlib.suppress(UnusableTable):
-        if not list_columns(new):  # it has its own labels
-            new = new._replace(target=None)
-    if old.target and not new.target:
-        dropped.append(f"the target {quote(old.target)}")
-    if new.positive and _find_refused(new) == "positive":
-        new = new._replace(positive=None)
-    if old.positive and not new.positive:
+    table = table._replace(choice=new, is_typed=earlier.is_typed)
+    if old.positive and _find_refused(_read_choice(table)) == "positive":
+        table = table.change(positive=None)
         dropped.append(f"the class {quote(old.positive)}")
-    if old.trust_rows and (doubtful := _list_doubtful(new)):
-        if doubtful <= _list_doubtful(old._replace(trust_rows=False)):
-            return new._replace(trust_rows=True), dropped
+    if old.trust_rows and (doubtful := _list_doubtful(_read_choice(table))):
+        if doubtful <= _list_doubtful(_read_choice(earlier.change(trust_rows=False))):
+            return table.change(trust_rows=True), dropped
         dropped.append("your word that all rows are right, which was about other rows")
-    return new, dropped
+    return table, dropped
+
+
+def _read_choice(table: TableMemory) -> TableChoice:
+    table, names = table.find_columns()
+    return table.apply(names)
 
 
 def _list_doubtful(choice: TableChoice) -> set[tuple[str, ...]]:
@@ -67,12 +53,6 @@ def _find_refused(choice: TableChoice) -> str:
     except UnusableTable as error:
         return error.field
     return ""
-
-
-def _try_sheets(choice: TableChoice) -> Sequence[str]:
-    with contextlib.suppress(UnusableTable):
-        return list_sheets(choice)
-    return ()
 
 
 def _skips_alike(skip: str, old: Excerpt | None, new: Excerpt | None) -> bool:

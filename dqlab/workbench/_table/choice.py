@@ -48,6 +48,7 @@ class Suspect(NamedTuple):
     options: tuple[str, ...]
     codes: tuple[float, ...] = ()
     decision: str = ""  # "" while the user has to choose
+    stops_run: bool = True  # until then; otherwise the column is used as it is, with a warning
 
     def explain(self, spell: Spelling) -> str:
         advice = [Advice(PURPOSES[option], option, self.column) for option in self.options]
@@ -101,7 +102,7 @@ class UnusableTable(ValueError):
 
     def explain(self, spell: Spelling) -> str:
         """The reason and the advice, with the options as this interface spells them."""
-        undecided = [suspect for suspect in self.suspects if not suspect.decision]
+        undecided = [suspect for suspect in self.suspects if suspect.stops_run and not suspect.decision]
         lines = [self.reason + format_advice(self.advice, spell)]
         lines += [suspect.explain(spell) for suspect in undecided[:LISTED]]
         if undecided[LISTED:]:

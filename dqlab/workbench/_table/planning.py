@@ -289,6 +289,8 @@ def _follow_decision(plan: Plan, column: Column, suspect: Suspect) -> Column:
     plan.suspects.append(suspect)
     if suspect.decision == "keep":
         plan.notes.append(f"Used column {quote(column.key)} {CHOSEN}, although it {suspect.finding}.")
+    if not suspect.decision and not suspect.stops_run:
+        plan.warnings.append(f"Column {quote(column.key)} {suspect.finding}. It was used as it is.")
     if suspect.decision != "gaps" or not isinstance(column, Numbers):
         return column
     pairs = plan.keys.setdefault("gaps", [])
@@ -301,7 +303,7 @@ def _follow_decision(plan: Plan, column: Column, suspect: Suspect) -> Column:
 
 
 def _require_decisions(plan: Plan, task: Task) -> None:
-    if undecided := [suspect.column for suspect in plan.suspects if not suspect.decision]:
+    if undecided := [suspect.column for suspect in plan.suspects if suspect.stops_run and not suspect.decision]:
         error = UnusableTable("keep", f"choose what to do with {name_columns(undecided)}", task.classes)
         error.suspects = plan.suspects
         error.excerpt = task.excerpt

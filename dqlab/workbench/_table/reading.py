@@ -141,6 +141,16 @@ def list_sheets(choice: TableChoice) -> tuple[str, ...]:
     return content.sheets if isinstance(content, Text) and len(content.sheets) > 1 else ()
 
 
+def find_sheet(source: str, sheet: str | None) -> str | None:
+    """The name of the sheet that is read: "" in a table without sheets, and None if nothing can be read."""
+    if source in registry.entries():
+        return ""
+    with suppress(UnusableTable), explain_errors(source):
+        content = open_first_rows(TableChoice(source, sheet=sheet)).content
+        return content.sheet if isinstance(content, Text) else ""
+    return None
+
+
 def find_column(typed: str, keys: Sequence[Key], field: str) -> Key:
     """Find a column by its name, in any case if that is unambiguous, or else by its number."""
     if typed in keys:

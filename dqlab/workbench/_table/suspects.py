@@ -31,6 +31,7 @@ def review_target(target: Column, positive: str | None, decisions: Decisions) ->
     if not codes or positive in [format_number(code) for code in codes]:
         return None
     suspect = Suspect(str(target.key), _describe_codes(target, codes), ("gaps", "keep"), codes)
+    suspect = suspect._replace(stops_run=not _is_single(target, codes))
     return _decide(suspect, target.key, decisions, "gaps" if is_sure else "")
 
 
@@ -41,13 +42,15 @@ def review_feature(column: Column, is_positive: np.ndarray, decisions: Decisions
     codes, is_sure = find_codes(column)
     findings = [_describe_codes(column, codes)] if codes else []
     measured = remove_codes(column, codes) if isinstance(column, Numbers) and codes else column
+    stops_run = not _is_single(column, codes)
     if gives_class_away(measured, is_positive):
+        stops_run = True
         findings.append("alone determines the class")
         is_sure = False
     if not findings:
         return None
     options = ("gaps", "drop", "keep") if codes else ("drop", "keep")
-    suspect = Suspect(str(column.key), ", and ".join(findings), options, codes)
+    suspect = Suspect(str(column.key), ", and ".join(findings), options, codes, stops_run=stops_run)
     return _decide(suspect, column.key, decisions, "gaps" if is_sure else "")
 
 
@@ -65,7 +68,14 @@ def _describe_codes(column: Column, codes: tuple[float, ...]) -> str:
     assert isinstance(column, Numbers)
     count = int(np.isin(column.values, codes).sum())
     listed = " or ".join(map(format_number, codes))
-    return f"has {listed} in {count:,} row{'s' * (count > 1)}, far from its other values"
+    return (
+        f"has {listed} in {count:,} row{'s' * (count > 1)}, so far from its other values that it may be a code for gaps"
+    )
+
+
+def _is_single(column: Column, codes: tuple[float, ...]) -> bool:
+    """One such cell may as well be a true outlier, and those stop no run."""
+    return isinstance(column, Numbers) and np.isin(column.values, codes).sum() == 1
 
 
 def find_codes(column: Column) -> tuple[tuple[float, ...], bool]:

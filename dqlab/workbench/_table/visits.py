@@ -1,90 +1,118 @@
-"""The tables that a page has shown, each with the settings that it was left with."""
+"""The tables that a page has shown, and what a new one takes over from them.
+
+Nothing that is done in one table changes another. A new table takes over only the names that are left out elsewhere.
+A file that is uploaded under an earlier upload's name continues from that one.
+"""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from pathlib import Path
-from typing import NamedTuple
 
-from .._files import FOLDER, Stamp, read_stamp
+from .._files import FOLDER, read_stamp
 from .carrying import carry_choices
 from .choice import TableChoice, quote
-from .memory import ColumnMemory
-from .reading import SHIPPED, read_names, show_rows
+from .memory import TableMemory
+from .reading import SHIPPED, find_sheet
 
-Arrival = tuple[TableChoice, list[str]]  # with phrases for the settings that had to be dropped
-
-
-class Visit(NamedTuple):
-    """A table's choice, with the version of its file and the names that were left out of all tables at that time."""
-
-    choice: TableChoice
-    stamp: Stamp | None = None
-    left_out: frozenset[str] = frozenset()
+Arrival = tuple[TableMemory, list[str]]  # with phrases for the settings that had to be dropped
 
 
 class Visits:
-    """`tables` is the menu, in its order. `recent` has each sheet of each file, the latest last."""
+    """`tables` has each sheet of each file, the latest last."""
 
-    def __init__(self) -> None:
-        self.tables = {name: Visit(TableChoice(name)) for name in SHIPPED}
-        self.recent: dict[tuple[str, str], Visit] = {}
+    def __init__(self, tables: Iterable[TableMemory] = ()) -> None:
+        self.tables = {(table.choice.source, table.sheet): table for table in tables}
 
-    def record(self, visit: Visit, sheet: str | None) -> None:
-        """Note the table on the page. `sheet` is the one that was read, "" if it has none, and None if nothing was."""
-        self.tables[visit.choice.source] = visit
-        if sheet is not None:
-            self.recent.pop((visit.choice.source, sheet), None)
-            self.recent[visit.choice.source, sheet] = visit
+    def record(self, table: TableMemory) -> None:
+        """Note the open table. A file that was no table is forgotten, unless a column of it was left out."""
+        self.tables = {
+            key: other
+            for key, other in self.tables.items()
+            if key != (table.choice.source, table.sheet) and (other.is_listed or other.places or other.is_typed)
+        }
+        self.tables[table.choice.source, table.sheet] = table
 
-    def find_source(self, path: str) -> str:
+    def list_sources(self, current: str) -> list[str]:
+        """The menu of tables."""
+        files = {source for (source, _), table in self.tables.items() if table.is_listed and read_stamp(source)}
+        return [*SHIPPED, *sorted((files | {current}).difference(SHIPPED), key=lambda file: (Path(file).stem, file))]
+
+    def list_left_out(self) -> set[str]:
+        return {name for table in self.tables.values() for name in table.list_left_out()}
+
+    def list_own(self, table: TableMemory) -> frozenset[str]:
+        """The names that were left out in this table, or for a new upload in its latest version."""
+        versions = [one for one in self._list_versions(table.upload) if one.sheet == table.sheet]
+        own = self.tables.get((table.choice.source, table.sheet), versions[-1] if versions else table)
+        return own.left_out
+
+    def open_file(self, path: str, upload: str = "") -> Arrival:
+        """The sheet of this file that was open last. `upload` is the file's name if it has just been uploaded."""
+        source = self._find_source(path)
+        own = [table for table in self.tables.values() if table.choice.source == source]
+        versions = self._list_versions(upload)
+        if own:
+            table = self.follow(own[-1])
+            is_latest = not versions or versions[-1].choice.source == source
+            return table if is_latest else self._add_versions(table), []
+        latest = next((table for table in reversed(versions) if table.is_listed), None)
+        if latest is None:
+            return self.open_sheet(source, None, upload)
+        sheet = latest.choice.sheet
+        if sheet and find_sheet(source, sheet) is None:
+            table, dropped = self.open_sheet(source, None, upload, latest)
+            return table, [f"the sheet {quote(sheet)}", *dropped]
+        return self.open_sheet(source, sheet, upload, latest)
+
+    def open_sheet(self, source: str, sheet: str | None, upload: str, earlier: TableMemory | None = None) -> Arrival:
+        """A sheet as it was left, or as in an earlier upload. Failing both, it continues from `earlier`."""
+        name = find_sheet(source, sheet) or sheet or ""
+        if own := self.tables.get((source, name)):
+            return own.change(sheet=sheet), []
+        table = TableMemory(TableChoice(source, sheet=sheet), name, upload or guess_upload(source))
+        versions = [one for one in self._list_versions(table.upload) if one.sheet == name and one.is_listed]
+        if versions:
+            earlier = versions[-1]
+            table = table._replace(seen=earlier.seen)
+        if earlier is None:
+            return table, []
+        table = self._add_versions(table)
+        table, dropped = carry_choices(earlier, table)
+        # Either of two files with one name may be its predecessor, so the target of one may be private in the other.
+        target = table.choice.target
+        if target and any(target.casefold() in one.left_out and target != one.choice.target for one in versions):
+            return table.change(target=None, positive=None), [*dropped, f"the target {quote(target)}"]
+        return table, dropped
+
+    def follow(self, table: TableMemory) -> TableMemory:
+        """This table, unless an edit has put another sheet in its place."""
+        source = table.choice.source
+        if read_stamp(source) == table.stamp or find_sheet(source, table.choice.sheet) in (None, table.sheet):
+            return table
+        return self.open_sheet(source, table.choice.sheet, table.upload, table)[0]
+
+    def _find_source(self, path: str) -> str:
         """The menu's spelling of this path, if it has the file."""
-        if path in self.tables:
+        if path in SHIPPED:
             return path
-        files = (source for source in self.tables if source not in SHIPPED)
-        return next((source for source in files if _locate(source) == _locate(path)), path)
+        files = (source for source, _ in self.tables if source not in SHIPPED)
+        return next((source for source in files if Path(source).absolute() == Path(path).absolute()), path)
 
-    def find_earlier_upload(self, source: str) -> Visit | None:
-        """The latest visit of a file that was uploaded under the same name."""
-        name = _name_upload(source)
-        versions = (visit for (other, _), visit in reversed(self.recent.items()) if _name_upload(other) == name)
-        return next(versions, None) if name else None
+    def _list_versions(self, upload: str) -> list[TableMemory]:
+        return [table for table in self.tables.values() if upload and table.upload == upload]
 
-
-def return_to(visit: Visit, memory: ColumnMemory) -> Arrival:
-    """The visit's own choice. Only the columns that were ticked or unticked since then change it."""
-    old = visit.choice
-    stamp = read_stamp(old.source)
-    names = read_names(old)
-    if not names:
-        return old, []
-    choice = memory.update(old, names, visit.left_out)
-    if stamp != visit.stamp:  # a number may now mean another column, and there may be new ones
-        target = choice.target if names.get(choice.target or "") == choice.target else None
-        own = ColumnMemory(memory.left_out, memory.decisions, target)
-        choice = own.apply(choice._replace(target=target), names, is_file=stamp is not None)
-    if old.target and not choice.target:
-        dropped = [f"the target {quote(old.target)}"]
-        dropped += [f"the class {quote(old.positive)}"] if old.positive else []
-        return choice._replace(positive=None), dropped
-    return choice, []
+    def _add_versions(self, table: TableMemory) -> TableMemory:
+        """Leave out what any upload of this name leaves out."""
+        versions = [one for one in self._list_versions(table.upload) if one.sheet == table.sheet]
+        return table._replace(left_out=table.left_out.union(*(one.left_out for one in versions)))
 
 
-def continue_upload(earlier: Visit, source: str, memory: ColumnMemory) -> Arrival:
-    """The choice for a new version of an uploaded file, from the settings of the `earlier` one."""
-    old, lost = return_to(earlier, memory)
-    memory.target = None
-    memory.note_target(old, read_names(old))
-    new = TableChoice(source, rows=old.rows, split=old.split)
-    choice, dropped = carry_choices(old, show_rows(old), new, memory)
-    return choice, lost + dropped
-
-
-def _locate(source: str) -> Path:
-    return Path(source).absolute()
-
-
-def _name_upload(source: str) -> str:
-    """The name of an upload without the number that tells its versions apart; "" for any other file."""
+def guess_upload(source: str) -> str:
+    """The name under which a file among the uploads arrived, where that was not recorded; "" for any other file."""
     path = Path(source)
-    return re.sub(r"(-\d+)+$", "", path.stem) + path.suffix if path.parent == FOLDER else ""
+    if path.parent.absolute() != FOLDER.absolute():
+        return ""
+    first = path.with_name(re.sub(r"-\d+$", "", path.stem) + path.suffix)  # see `save_upload`
+    return first.name if first.exists() else path.name
