@@ -93,11 +93,11 @@ def test_a_lasso_from_data_frames_spares_its_intercept_and_knows_its_columns():
     y = 90 + 0.5 * table["age"] - table["bmi"] + rng.normal(size=90)
 
     def build_site(k, frame):
-        problem = dq.problems.LeastSquares(frame[k::2], y[k::2], l1=0.5 * 45, intercept=True)
+        problem = dq.problems.LeastSquares(frame[k::2], y[k::2], l1=0.5 * 90, intercept=True)
         return Peer(problem, rank=k, workers=2, server=True)
 
     group = [build_site(k, table) for k in range(2)]
-    server = Server(4, 2, penalty=[22.5, 22.5, 22.5, 0])
+    server = Server(4, 2, penalty=[45, 45, 45, 0])
     with pytest.raises(ValueError, match="place 1 differs in its columns"):
         server.reply([group[0].message(), build_site(1, table[["noise", "age", "bmi"]]).message()])
     while not server.done:

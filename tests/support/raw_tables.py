@@ -1,7 +1,8 @@
 """The hard regressions of `regressions.py` as calls of `LeastSquares` and `Logistic`, and an exact judge of a minimiser.
 
 The judge shares no code with the library. It takes Newton's steps in 90 decimal digits on the raw columns, and checks
-the conditions of optimality there. ``python -m tests.support.raw_tables 0 1000`` counts its verdicts.
+the conditions of optimality there. ``python -m tests.support.raw_tables 0 1000`` counts its verdicts; with
+``peers`` as a third word, those on the models that the tables' sites find as peers.
 """
 
 import collections
@@ -135,10 +136,36 @@ def judge(table, x):
     return "right"
 
 
+def fit_by_peers(table, has_server):
+    """One of the peers, after its last round."""
+    count = table.sites.max() + 1
+    sites = [table.build(table.sites == k) for k in range(count)]
+    peers = [dq.algorithms.Peer(site, rank=k, workers=count, server=has_server) for k, site in enumerate(sites)]
+    server = dq.algorithms.Server(table.A.shape[1], count)
+    while not peers[0].done:
+        messages = [peer.message() for peer in peers]
+        reply = server.reply(messages) if has_server else messages
+        for peer in peers:
+            peer.receive(reply)
+    return peers[-1]
+
+
+def judge_peers(table, peer):
+    if not peer.converged:
+        return "not converged"
+    exact = find_exact_minimiser(table, table.build().minimiser)
+    spread = max((table.A @ exact).std(), 1e-3 * table.y.std())  # a lasso may leave only the intercept
+    allowed = TOLERANCE * spread + table.bound_rounding(exact)
+    return "right" if np.abs(table.A @ (peer.model - exact)).max() <= allowed else "wrong: predictions"
+
+
 if __name__ == "__main__":
     seeds = collections.defaultdict(list)
-    for seed in range(*map(int, sys.argv[1:])):
+    for seed in range(*map(int, sys.argv[1:3])):
         table = draw_table(seed)
-        seeds[judge(table, table.build(workers=table.sites if seed % 2 else None).minimiser)].append(seed)
+        if "peers" not in sys.argv:
+            seeds[judge(table, table.build(workers=table.sites if seed % 2 else None).minimiser)].append(seed)
+        elif not explain_absence(table):
+            seeds[judge_peers(table, fit_by_peers(table, has_server=seed % 2 == 1))].append(seed)
     for verdict, found in sorted(seeds.items()):
-        print(len(found), verdict, found[:12])
+        print(len(found), verdict, found[:20])

@@ -8,6 +8,7 @@ SUITES = {
     "core": [
         "algorithms/test_peers.py",
         "algorithms/test_proof.py",
+        "algorithms/test_pooling.py",
         "algorithms/test_springs.py",
         "algorithms/test_verdict.py",
         "book/test_stored_outputs.py",

@@ -11,6 +11,7 @@ from ..._support import _checks
 from ..._support._guesses.calls import explain_errors
 from ...problems.columns import read_columns
 from ...problems.functions import _normalise_weights
+from ...problems.origin import Origin, read_origin
 from ...problems.regularised import WithL1
 from ...protocols import Problem
 from .._engine.run import start
@@ -24,12 +25,15 @@ from ._parties.handshake import (
     check_columns,
     check_messages,
     list_terms,
+    read_facts,
     refuse_message,
     remove_handshake,
+    remove_handshakes,
     write_facts,
     write_handshake,
 )
 from ._parties.party import Party
+from ._parties.pooling import pool_introductions, weigh_site, write_introduction
 from ._parties.worker import Worker
 
 
@@ -44,8 +48,10 @@ class Peer(Party):
     Parameters
     ----------
     problem : a problem
-        This peer's own loss, with its value and exact gradient. The peers minimise the weighted mean of their losses,
-        plus the l1 penalty that their problems share.
+        This peer's own loss, with its value and exact gradient. If it comes from ``LeastSquares(X, y, ...)`` or
+        ``Logistic(X, y, ...)``, the peers find the model that this call gives on all their rows, so all need the same
+        penalties. They then spend one more round, in which they reveal their numbers of rows. With other problems they
+        minimise the mean of their losses, plus the l1 penalty that these share.
     rank : int
         This peer's number, from 0 to ``workers - 1``.
     workers : int
@@ -56,7 +62,8 @@ class Peer(Party):
         One for every weight; by default those of a problem that was made from a DataFrame. Peers whose names differ
         refuse each other, and so do peers with and without names.
     weights : list of `workers` positive floats, optional
-        Such as the peers' numbers of rows, if each loss is a mean over its own rows. Equal unless given.
+        With those two calls they weigh the sites' mean losses, by default by their rows. Otherwise they weigh the
+        peers' losses, by default equally.
     steps : int
         The most rounds.
     rate, relaxation, participants, penalty, x0, seed
@@ -113,12 +120,12 @@ class Peer(Party):
         self._columns = check_columns(columns, x0.size) or names
         self._coordinator = None if server else Coordinator(x0, options)
         self._links = self._coordinator.links if self._coordinator else Links(x0, options, np.array([self._rank]))
-        self._worker = Worker(problem, Loss(None, float(factors[rank]), x0.size), self._rank, self._links)
         given = None if weights is None else np.asarray(weights, float).tolist()  # their mean may round differently
-        self._terms = list_terms(x0, options, self._steps, bool(server), self._columns, given)
-        facts = {"mu": float(factors[rank]) * read_mu(problem, options)}
-        self._handshake = write_handshake(self._rank, self._terms)
-        self._handshake += write_facts({name: facts[name] for name in self._fact_names})
+        self._origin = read_origin(problem)
+        self._terms = list_terms(x0, options, self._steps, bool(server), self._columns, given, self._origin)
+        self._weight = None if weights is None else float(factors[rank])
+        self._mu = read_mu(problem, options)
+        self._start(problem, 1.0 if self._weight is None else self._weight, self._mu)
         self._bits: np.ndarray | None = None  # of this round's message
 
     def message(self) -> bytes:
@@ -129,8 +136,11 @@ class Peer(Party):
         ValueError
             If the loss is not finite at the start, or its gradient is random; and once the peer is `done`.
         """
-        handshake = self._handshake if self._links.round == 0 else b""
-        return handshake + np.packbits(self._write_bits()).tobytes()
+        handshake = write_handshake(self._rank, self._terms) if self._exchanges == 0 else b""
+        if self._origin and not self._is_introduced:
+            return handshake + write_introduction(self._origin, self._links.options.penalties)
+        facts = self._facts if self._links.round == 0 else b""
+        return handshake + facts + np.packbits(self._write_bits()).tobytes()
 
     def receive(self, messages: bytes | Iterable[bytes]) -> None:
         """Finish the round with the server's broadcast, or else with the messages of all peers, this one included.
@@ -141,23 +151,53 @@ class Peer(Party):
         ------
         TypeError, ValueError
             For a message that is missing or truncated, or that nobody can have written; and in the first round for
-            peers with other columns, options or versions of dqlab. Nothing changes then, so the call can be repeated.
+            peers with other columns, penalties, options or versions of dqlab. Nothing changes then, so the call can be repeated.
 
         Warns
         -----
         UserWarning
             If the run ends without convergence. It names the cause, and any weights that keep growing.
         """
-        links = self._links
+        if self._origin and not self._is_introduced:
+            self._join_pool(self._origin, self._hear_rows(messages))
+            return
         if self._coordinator is None:
             self._follow_server(messages)
         else:
-            checked = check_messages(messages, links.options.workers)
-            if checked[self._rank] != self.message():
-                refuse_message("messages", f"rank {self._rank}", "is not what this peer has sent in this round")
-            self._coordinate(self._coordinator, checked, self._terms)
+            self._coordinate(self._coordinator, self._check_messages(messages), self._terms)
         self._bits = None
         self._warn_if_failed()
+
+    def _start(self, problem: Problem, factor: float, mu: float) -> None:
+        """Take this problem times `factor` as this peer's term of the mean."""
+        self._worker = Worker(problem, Loss(None, factor, self._links.model.size), self._rank, self._links)
+        self._facts = write_facts(dict.fromkeys(self._fact_names, factor * mu))
+
+    def _hear_rows(self, messages: object) -> float:
+        """The number of all rows, from the answer to the introductions."""
+        if self._coordinator is not None:
+            bodies = remove_handshakes(self._check_messages(messages), self._terms, 0)
+            return pool_introductions(bodies, self._links.model.size).rows
+        facts, rest = read_facts(self._open_broadcast(messages), ["rows"], SERVER)
+        if rest:
+            refuse_message("messages", SERVER, "is too long")
+        return facts["rows"]
+
+    def _join_pool(self, origin: Origin, rows: float) -> None:
+        share = weigh_site(self._worker.problem, origin, self._links.options.workers, rows, self._weight)
+        self._start(share, 1.0, share.bound_mu(self._mu))
+        self._is_introduced = True
+
+    def _check_messages(self, messages: object) -> list[bytes]:
+        checked = check_messages(messages, self._links.options.workers)
+        if checked[self._rank] != self.message():
+            refuse_message("messages", f"rank {self._rank}", "is not what this peer has sent in this round")
+        return checked
+
+    def _open_broadcast(self, message: object) -> bytes:
+        if not isinstance(message, bytes | bytearray | memoryview):
+            raise TypeError(f"messages: expected the bytes of the server's broadcast, got {type(message).__name__}")
+        return remove_handshake(bytes(message), SERVER, self._terms, self._exchanges, "messages")
 
     def _write_bits(self) -> np.ndarray:
         self._require_running("message")
@@ -168,10 +208,8 @@ class Peer(Party):
     @np.errstate(all="ignore")  # the server will undo a step that overflows
     def _follow_server(self, message: object) -> None:
         links = self._links
-        if not isinstance(message, bytes | bytearray | memoryview):
-            raise TypeError(f"messages: expected the bytes of the server's broadcast, got {type(message).__name__}")
+        body = self._open_broadcast(message)
         own = self._write_bits()
-        body = remove_handshake(bytes(message), SERVER, self._terms, links.round, "messages")
         try:
             broadcast = read_broadcast(links, np.unpackbits(np.frombuffer(body, np.uint8)))
         except ValueError as error:

@@ -13,13 +13,18 @@ from ._links.options import MOST_ROUNDS, check_options
 from ._parties.coordinator import Coordinator
 from ._parties.handshake import (
     SERVER,
+    Terms,
     check_columns,
     check_messages,
+    digest_options,
     list_terms,
     read_terms,
+    remove_handshakes,
+    write_facts,
     write_handshake,
 )
 from ._parties.party import Party
+from ._parties.pooling import pool_introductions
 
 
 class Server(Party):
@@ -38,8 +43,9 @@ class Server(Party):
     columns : list of `dim` names, optional
         The names of the weights, for warnings. If given, every peer must have the same. The peers' names and `weights`
         are compared with each other in any case.
-    penalty : float, or array of shape (dim,)
-        The peers' l1 penalty. For a problem that was made with ``l1=``, it is ``problem.l1``.
+    penalty : float, or array of shape (dim,), optional
+        The peers' l1 penalty. If their problems come from ``LeastSquares(X, y, ...)`` or ``Logistic(X, y, ...)``, the
+        server learns it from them, and only compares it with this one.
     steps, rate, relaxation, participants, x0, seed, accuracy, tol
         As for `Peer`, and the same as the peers'.
 
@@ -69,16 +75,20 @@ class Server(Party):
     @explain_errors
     def __init__(
         self, dim: int, workers: int, *, columns: Iterable[object] | None = None, steps: int = MOST_ROUNDS,
-        rate: float = 1.0, relaxation: float | None = None, participants: int | None = None, penalty: ArrayLike = 0.0,
-        x0: np.ndarray | None = None, seed: int = 0, accuracy: float | None = None, tol: float | None = None,
+        rate: float = 1.0, relaxation: float | None = None, participants: int | None = None,
+        penalty: ArrayLike | None = None, x0: np.ndarray | None = None, seed: int = 0, accuracy: float | None = None,
+        tol: float | None = None,
     ) -> None:  # fmt: skip
         dim = int(_checks.integer(dim, "dim", 1))
         workers = _checks.integer(workers, "workers", 1)
         start = np.zeros(dim) if x0 is None else _checks.vector(x0, "x0", dim).astype(np.float64)
+        self._has_penalty = penalty is not None
+        penalty = 0.0 if penalty is None else penalty
         options = check_options(dim, workers, participants, rate, relaxation, penalty, seed, accuracy, tol)
         self._steps = _checks.integer(steps, "steps", 1)
         self._columns = check_columns(columns, dim)
-        self._terms = list_terms(start, options, self._steps, True, self._columns, None)
+        self._terms = list_terms(start, options, self._steps, True, self._columns, None, None)
+        self._start = start
         self._coordinator = Coordinator(start, options)
         self._links = self._coordinator.links
 
@@ -100,12 +110,30 @@ class Server(Party):
         self._require_running("reply")
         links = self._links
         checked = check_messages(messages, links.options.workers)
-        terms = self._terms
-        handshake = b""
-        if links.round == 0:  # what only the peers were told, the first of them says
-            first = read_terms(checked[0])
-            terms = terms._replace(weights=first.weights, columns=terms.columns if self._columns else first.columns)
-            handshake = write_handshake(SERVER, terms)
-        broadcast = self._coordinate(self._coordinator, checked, terms)
+        if self._exchanges > 0:
+            return self._broadcast(checked, self._terms)
+        first = read_terms(checked[0])  # what only the peers were told, the first of them says
+        is_pooled = first.call != self._terms.call
+        terms = self._terms._replace(call=first.call, weights=first.weights)
+        if is_pooled:
+            terms = terms._replace(options=digest_options(self._start, links.options, self._steps, is_pooled))
+        terms = terms if self._columns else terms._replace(columns=first.columns)
+        return write_handshake(SERVER, terms) + (self._introduce if is_pooled else self._broadcast)(checked, terms)
+
+    def _broadcast(self, messages: list[bytes], terms: Terms) -> bytes:
+        broadcast = self._coordinate(self._coordinator, messages, terms)
         self._warn_if_failed()
-        return handshake + np.packbits(broadcast).tobytes()
+        return np.packbits(broadcast).tobytes()
+
+    def _introduce(self, messages: list[bytes], terms: Terms) -> bytes:
+        """Learn the peers' l1 penalty, and tell them the number of all rows."""
+        options = self._links.options
+        pooled = pool_introductions(remove_handshakes(messages, terms, 0), self._start.size)
+        if self._has_penalty and not np.array_equal(pooled.l1, options.penalties):
+            raise ValueError(
+                "messages: the peers' l1 penalty differs from the server's penalty; leave that out, or give problem.l1"
+            )
+        self._coordinator = Coordinator(self._start, options._replace(penalties=pooled.l1))
+        self._links = self._coordinator.links
+        self._is_introduced = True
+        return write_facts({"rows": pooled.rows})

@@ -1,7 +1,8 @@
 """What each party puts before its first message, so that parties who would fit different models refuse each other.
 
 It has digests of the `Terms`, on which all must agree. A peer's handshake goes on with its *facts*: numbers about its own
-loss that the server needs, such as mu. The terms determine which facts there are.
+loss that the server needs, such as mu. The terms determine which facts there are. Regressions on rows have a round
+of introductions, which the terms precede, and send their facts in the next; see `pooling`.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from typing import NamedTuple, NoReturn
 import numpy as np
 
 from .... import __version__
+from ....problems.origin import Origin
 from .._links.options import Options
 
 DIGEST = 3  # bytes of each part
@@ -25,6 +27,7 @@ class Terms(NamedTuple):
 
     version: bytes
     dimension: bytes
+    call: bytes
     options: bytes
     server: bytes
     columns: bytes
@@ -34,6 +37,7 @@ class Terms(NamedTuple):
 PARTS = (
     ("version of dqlab", f"install dqlab {__version__} everywhere"),
     ("dimension", "give all the same columns"),
+    ("kind of problem", "make all problems by the same call, such as Logistic(X, y, intercept=True), or none"),
     (
         "options or x0",
         "give all the same steps, rate, relaxation, participants, l1 penalty, x0, seed, accuracy and tol",
@@ -56,10 +60,17 @@ def list_terms(
     has_server: bool,
     columns: tuple[str, ...],
     weights: list[float] | None,
+    origin: Origin | None,
 ) -> Terms:
-    arrays = [(array + 0.0).astype("<f8").tobytes() for array in (x0, options.penalties)]
-    agreed = options[:-1], int(steps), arrays
-    return Terms(*map(digest, (__version__, x0.size, agreed, has_server, columns, weights)))
+    call = origin and (origin.is_sum, origin.intercept)
+    agreed = digest_options(x0, options, steps, origin is not None)
+    return Terms(*map(digest, (__version__, x0.size, call)), agreed, *map(digest, (has_server, columns, weights)))
+
+
+def digest_options(x0: np.ndarray, options: Options, steps: int, is_pooled: bool) -> bytes:
+    """Peers that pool their rows compare their penalties in their introductions instead."""
+    arrays = [x0] if is_pooled else [x0, options.penalties]
+    return digest((options[:-1], int(steps), [(array + 0.0).astype("<f8").tobytes() for array in arrays]))
 
 
 def write_handshake(sender: int | str, terms: Terms) -> bytes:
@@ -71,17 +82,14 @@ def write_facts(facts: Mapping[str, float]) -> bytes:
     return content + digest(content) if facts else b""
 
 
-def read_facts(messages: list[bytes], names: Sequence[str]) -> dict[str, list[float]]:
-    """Each fact of all peers, from first messages that `unpack_messages` has accepted."""
-    table = np.array([np.frombuffer(message, ">f8", len(names), LENGTH) for message in messages])
-    return dict(zip(names, table.T.tolist(), strict=True))
-
-
-def remove_facts(body: bytes, names: Sequence[str], rank: int) -> bytes:
+def read_facts(body: bytes, names: Sequence[str], sender: str) -> tuple[dict[str, float], bytes]:
+    """The facts, and the rest of the message."""
     end = 8 * len(names)
+    if not names:
+        return {}, body
     if body[end : end + DIGEST] != digest(body[:end]):
-        refuse_message("messages", f"rank {rank}", "is too short, or was altered")
-    return body[end + DIGEST :]
+        refuse_message("messages", sender, "is too short, or was altered")
+    return dict(zip(names, np.frombuffer(body[:end], ">f8").tolist(), strict=True)), body[end + DIGEST :]
 
 
 def read_terms(message: bytes) -> Terms:
@@ -132,13 +140,12 @@ def check_messages(messages: object, workers: int) -> list[bytes]:
     return checked
 
 
-def unpack_messages(
-    messages: list[bytes], terms: Terms, names: Sequence[str], number: int, senders: np.ndarray
-) -> list[np.ndarray]:
-    """The bits of each sender in round `number`. `names` are those of the facts."""
-    bodies = [remove_handshake(message, rank, terms, number, "messages") for rank, message in enumerate(messages)]
-    if number == 0 and names:
-        bodies = [remove_facts(body, names, rank) for rank, body in enumerate(bodies)]
+def remove_handshakes(messages: list[bytes], terms: Terms, number: int) -> list[bytes]:
+    return [remove_handshake(message, rank, terms, number, "messages") for rank, message in enumerate(messages)]
+
+
+def unpack_messages(bodies: Sequence[bytes], senders: np.ndarray) -> list[np.ndarray]:
+    """The bits of each sender."""
     for rank in set(range(len(bodies))).difference(senders.tolist()):
         if bodies[rank]:
             refuse_message("messages", f"rank {rank}", "is not empty, although it does not take part in this round")

@@ -10,13 +10,14 @@ from ...._support import _checks
 from .._links.endings import Outcome, describe_ending
 from .._links.links import Links
 from .coordinator import Coordinator
-from .handshake import Terms, read_facts, unpack_messages
+from .handshake import Terms, read_facts, remove_handshakes, unpack_messages
 
 
 class Party:
     _links: Links
     _steps: int
     _columns: tuple[str, ...]
+    _is_introduced = False  # whether a round of introductions lies behind
 
     @property
     def model(self) -> np.ndarray:
@@ -39,6 +40,11 @@ class Party:
         return self._links.ending is not None or self._links.round >= self._steps
 
     @property
+    def _exchanges(self) -> int:
+        """The rounds so far, with that of the introductions."""
+        return self._links.round + self._is_introduced
+
+    @property
     def _fact_names(self) -> tuple[str, ...]:
         """Of the numbers that each peer adds to its handshake."""
         return () if self._links.options.accuracy is None else ("mu",)
@@ -46,11 +52,12 @@ class Party:
     def _coordinate(self, coordinator: Coordinator, messages: list[bytes], terms: Terms) -> np.ndarray:
         """Play the server's part in a round, and return the bits of the broadcast."""
         links = self._links
-        bodies = unpack_messages(messages, terms, self._fact_names, links.round, links.senders)
-        facts = read_facts(messages, self._fact_names) if links.round == 0 else {}
-        broadcast = coordinator.reply(bodies)
-        if "mu" in facts:  # the mean of the peers' constants is one for the mean of their losses
-            coordinator.proof.mu = math.fsum(facts["mu"]) / len(messages)
+        names = self._fact_names if links.round == 0 else ()
+        bodies = remove_handshakes(messages, terms, self._exchanges)
+        parts = [read_facts(body, names, f"rank {rank}") for rank, body in enumerate(bodies)]
+        broadcast = coordinator.reply(unpack_messages([rest for _, rest in parts], links.senders))
+        if "mu" in names:  # the mean of the peers' constants is one for the mean of their losses
+            coordinator.proof.mu = math.fsum(facts["mu"] for facts, _ in parts) / len(messages)
         return broadcast
 
     def _require_running(self, name: str) -> None:
