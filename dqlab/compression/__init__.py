@@ -18,7 +18,7 @@ is sent, to avoid a bias.
 # `noise` tells each array's error, and `repairs` encodes again until all meet their `ceilings`; `kinds` recognises arrays
 # of different units. `damage` finds arrays that have lost their sign, and `grids` rounds them within their range.
 # `description` and `container` define the bytes, `encoding` fills their parts, `decoding` checks and reads them, and
-# `templates` converts decoded arrays to the caller's types. `updates` does all this for the change of a model.
+# `templates` converts decoded arrays to the caller's types. `updates` does all this for a model's `differences`.
 
 from .arrays import compress, decompress
 from .updates import apply_update, compress_update

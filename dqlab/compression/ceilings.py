@@ -54,7 +54,7 @@ LOG_SNRS = np.arange(-60, 60, 0.125)
 def choose_ceiling(bits: float, affordable: float, unbiased: bool, may_need_grid: bool) -> float:
     """The largest relative squared error of an array, if the lossy arrays have `affordable` bits per entry.
 
-    A grid gets the whole rate. An array that may need one must do as well, or its error would rise once it does not.
+    A grid may get the whole rate. An array that may need one must do as well, or its error would rise once it does not.
     """
     ceiling = predict_white_error(RATE_FRACTION * bits)
     if may_need_grid:

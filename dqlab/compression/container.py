@@ -1,4 +1,4 @@
-"""The bytes of `dqlab.compress`, formats 3 to 7. Integers are little-endian.
+"""The bytes of `dqlab.compress`, formats 3 to 8. Integers are little-endian.
 
 ==========  =================================================================================
 4 bytes     ``DQZ`` and the format
@@ -14,8 +14,8 @@ part        the exact arrays of floats, followed by the outliers of the lossy on
 
 Within a part, arrays are in the order of the description. Formats 1 and 2 have only the flat codec, and format 1 has
 neither the last part nor its length. Format 4 adds spread signs, and scaled and stacked arrays in the description,
-format 5 arrays within bounds, format 6 offsets, and format 7 scales between the integer levels. A message has the earliest
-format from 3 on that can describe it.
+format 5 arrays within bounds, format 6 offsets, format 7 scales between the integer levels, and format 8 an update's
+differences of exact arrays (see `updates`). A message has the earliest format from 3 on that can describe it.
 """
 
 from __future__ import annotations
@@ -29,13 +29,14 @@ from typing import NamedTuple
 from ..bits import DecodeError
 
 MAGIC = b"DQZ"
-FORMAT = 7
+FORMAT = 8
+LIFTED_FORMAT = 7
 OFFSET_FORMAT = 6
 BOUNDED_FORMAT = 5
 SCALED_FORMAT = 4
 PLAIN_FORMAT = 3
 HEADS = {1: struct.Struct("<3sB?QIQQ"), 2: struct.Struct("<3sB?QIQQQ"), 3: struct.Struct("<3sBBQIQQQ")}
-HEADS[7] = HEADS[6] = HEADS[5] = HEADS[4] = HEADS[3]
+HEADS[8] = HEADS[7] = HEADS[6] = HEADS[5] = HEADS[4] = HEADS[3]
 CHECKSUM_BYTES = 4
 OVERHEAD = HEADS[FORMAT].size + CHECKSUM_BYTES
 INFLATE_STEP = 1 << 12  # bytes; deflate expands by at most 1032, so a piece has about 4 MB at most

@@ -14,7 +14,7 @@ import numpy as np
 from ..quantizers.entropy_coded.quantizer import MOST_RATE
 from ..streams import stream
 from . import container, grids, outliers
-from .ceilings import SAFE_RATE, choose_ceiling
+from .ceilings import AFFORDABLE_FRACTION, RATE_FRACTION, SAFE_RATE, choose_ceiling
 from .codecs import NOTHING, Settings, encode_lossy
 from .damage import find_flipped, may_flip
 from .decoding import decode_floats
@@ -96,7 +96,7 @@ class Draft(NamedTuple):
 def count_entries(leaves: Sequence[Leaf], layouts: Sequence[Layout]) -> int:
     """The floats that add to the budget."""
     is_counted = [layout.storage not in (Storage.INTEGERS, *TIES) for layout in layouts]
-    return sum(leaf.array.size for leaf in itertools.compress(leaves, is_counted))
+    return sum(leaf.array.size for leaf in itertools.compress(leaves, is_counted) if not leaf.is_extra)
 
 
 def has_room(leaves: Sequence[Leaf], layouts: Sequence[Layout], bits: float) -> bool:
@@ -155,10 +155,7 @@ def encode_draft(tree: Tree, layouts: list[Layout], options: Options, most_error
     grid_part = b""
     if on_grids:
         share = limit / rounded  # bytes per entry
-        arrays = [*on_grids.values(), *centred]
-        rates = [8 * share] * len(arrays) if normalise else grids.divide_rate(arrays, 8 * share)
-        for (index, array), rate in zip(on_grids.items(), rates):
-            grid_part += grids.encode_grid(array, int(rate * array.size / 8), key, index)
+        grid_part = encode_grids(on_grids, centred, 8 * share, options, key)
         limit = max(limit - len(grid_part), int(max(LOSSY_FRACTION * share, least_share) * vector.size) + SPARE_BYTES)
     settings = Settings(
         [shape for index in lossy for shape in layouts[index].list_slices()], vector.dtype, unbiased, key
@@ -191,15 +188,29 @@ def encode_draft(tree: Tree, layouts: list[Layout], options: Options, most_error
         warnings.append(describe_budget(exact, len(exact_part), budget, entries, is_starved))
     if is_too_wide and watched:
         warnings.append(describe_range(vector, given))
-    data = container.join_parts(parts._replace(message=grid_part + message), choose_format(layouts, codec))
+    data = container.join_parts(parts._replace(message=grid_part + message), choose_format(leaves, layouts, codec))
     by_leaf = {lossy[k]: reading for k, reading in readings.items()}
     return Draft(data, [lossy[k] for k in flipped], by_leaf, is_too_wide, layouts, warnings)
 
 
-def choose_format(layouts: Sequence[Layout], codec: container.Codec) -> int:
+def encode_grids(
+    arrays: dict[int, np.ndarray], lossy: Sequence[np.ndarray], rate: float, options: Options, key: int
+) -> bytes:
+    """The messages of the arrays on grids, by their indices. They share `rate` with the `lossy` ones."""
+    ceiling = choose_ceiling(options.bits, rate, unbiased=True, may_need_grid=False)
+    on_grids = [grids.Grid(array, ceiling, key, index) for index, array in arrays.items()]
+    lossy_rate = min(max(options.bits * RATE_FRACTION / AFFORDABLE_FRACTION, SAFE_RATE), rate)  # for their ceilings
+    least = [grid.least_rate for grid in on_grids] + [lossy_rate] * len(lossy)
+    rates = grids.divide_rate([*arrays.values(), *lossy], rate, least, options.normalise)
+    return b"".join(map(grids.Grid.encode, on_grids, rates))
+
+
+def choose_format(leaves: Sequence[Leaf], layouts: Sequence[Layout], codec: container.Codec) -> int:
     """The earliest format that can describe a message."""
-    if any(layout.level % 1 for layout in layouts):
+    if any(leaf.is_extra for leaf in leaves):
         return container.FORMAT
+    if any(layout.level % 1 for layout in layouts):
+        return container.LIFTED_FORMAT
     if any(layout.offset for layout in layouts):
         return container.OFFSET_FORMAT
     if any(layout.bounds for layout in layouts):

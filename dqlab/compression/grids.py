@@ -24,35 +24,62 @@ LEAST_RATE = 1  # bits per entry: an array of only its two bounds must arrive ex
 HEAD = struct.Struct("<IIQ")  # the number of intervals, the mean index, and the length of the rest
 INTERVALS = sorted({round(2 ** (k / 16)) for k in range(16 * 24 + 1)})  # to choose from; float32 resolves no more
 SPARE_BITS = 3  # times the root of the number of entries; the length varies with the dither by about half that root
+LOG_ODDS = 7  # an array exceeds its ceiling with a probability below exp(-7)
 # These define the stored bytes.
 CONTEXT_BITS = 2
 PRIOR_WEIGHT = 4
 
 
-def divide_rate(arrays: Sequence[np.ndarray], rate: float) -> list[float]:
-    """The bits per entry of each array, with `rate` as their mean.
+class Grid:
+    """An array on its way to a grid. `index` tells a message's arrays apart."""
+
+    def __init__(self, array: np.ndarray, ceiling: float, key: int, index: int) -> None:
+        low = float(array.min())
+        width = float(array.max()) - low
+        self.fractions = (array.ravel().astype(np.float64) - low) / width
+        self.key = key
+        self.index = index
+        allowed = ceiling * array.size * (measure_rms(array) / width) ** 2
+        meeting = bisect.bisect_left(INTERVALS, True, key=lambda count: bound_error(self.fractions, count) <= allowed)
+        self.coarsest = min(meeting, len(INTERVALS) - 1)  # the position of the first grid that meets the ceiling
+        self.least_rate = self.predict_rate(INTERVALS[self.coarsest])
+
+    def predict_rate(self, intervals: int) -> float:
+        # A choice that depended on the dither that is sent would bias the result, so this one has another.
+        trial = write_grid(self.fractions, intervals, [self.key ^ 1, self.index])
+        size = self.fractions.size
+        return (8 * len(trial) + SPARE_BITS * math.sqrt(size)) / size
+
+    def encode(self, rate: float) -> bytes:
+        """The finest grid that fits into `rate` bits per entry, or else the coarsest that meets the ceiling."""
+        fitting = bisect.bisect(INTERVALS, rate, lo=self.coarsest + 1, key=self.predict_rate)
+        return write_grid(self.fractions, INTERVALS[fitting - 1], [self.key, self.index])
+
+
+@np.errstate(under="ignore")
+def bound_error(fractions: np.ndarray, intervals: int) -> float:
+    """A sum of squared errors that few dithers exceed, in squared ranges. It falls with the number of intervals.
+
+    In squared steps, an entry's error is at most 1, and its mean at most 1/4 and at most the distance from the least
+    entry. Its variance is below that mean, so Bernstein's inequality applies.
+    """
+    mean = float(np.minimum(intervals * fractions, 1 / 4).sum())
+    return (mean + math.sqrt(2 * LOG_ODDS * mean) + 2 * LOG_ODDS / 3) / intervals**2
+
+
+def divide_rate(arrays: Sequence[np.ndarray], rate: float, least: Sequence[float], normalise: bool) -> np.ndarray:
+    """The bits per entry of each array: none below its `least`, and `rate` on average if that is possible.
 
     Arrays of over twice the typical magnitude get one more per octave, as a common step would give them. Otherwise their
     error would jump whenever a flipped sign sends them to a grid.
     """
     sizes = [array.size for array in arrays]
-    octaves = np.log2([measure_rms(array) or 1.0 for array in arrays])
+    octaves = np.log2([1.0 if normalise else measure_rms(array) or 1.0 for array in arrays])
     extra = np.maximum(octaves - np.average(octaves, weights=sizes) - 1, 0)
-    cost = float(np.average(extra, weights=sizes))
-    affordable = min(cost, max(rate - LEAST_RATE, 0))
-    if not affordable:
-        return [rate] * len(arrays)
-    return [rate - affordable + float(one) * affordable / cost for one in extra]
-
-
-def encode_grid(array: np.ndarray, limit: int, key: int, index: int) -> bytes:
-    """The finest grid that fits into `limit` bytes, or else that of two points. `index` tells a message's arrays apart."""
-    low = float(array.min())
-    fractions = (array.ravel().astype(np.float64) - low) / (float(array.max()) - low)
-    # A choice that depended on the dither that is sent would bias the result, so the search has another.
-    aim = limit - SPARE_BITS * math.sqrt(array.size) / 8
-    fitting = bisect.bisect(INTERVALS, aim, key=lambda count: len(write_grid(fractions, count, [key ^ 1, index])))
-    return write_grid(fractions, INTERVALS[max(fitting - 1, 0)], [key, index])
+    # The mean is piecewise linear in the rate of a typical array, and bends where an array leaves its least.
+    bends = np.sort(np.append(least - extra, max(rate, *least)))
+    means = [np.average(np.maximum(least, bend + extra), weights=sizes) for bend in bends]
+    return np.asarray(np.maximum(least, np.interp(rate, means, bends) + extra))
 
 
 def write_grid(fractions: np.ndarray, intervals: int, seed: list[int]) -> bytes:

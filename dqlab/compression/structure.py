@@ -21,9 +21,10 @@ Path = tuple[Key, ...]
 class Leaf(NamedTuple):
     path: Path
     array: np.ndarray
-    from_numbers: bool  # whether it was a list or tuple of Python numbers
+    from_numbers: bool  # whether it was a Python float, or a list or tuple of Python numbers
     argument: str = "arrays"  # that holds it
     address: int = 0  # of the caller's memory, if that can change in place
+    is_extra: bool = False  # whether it is an update's second array for one of the model's, and adds no budget
 
     @property
     def name(self) -> str:
@@ -59,7 +60,7 @@ def flatten(tree: object, limits: Limits, argument: str = "arrays") -> tuple[Nod
             limits.count_item()
             texts.append(value)
             return str.__str__(value)  # of an enumeration, its value
-        from_numbers = is_numbers(value)
+        from_numbers = type(value) is float or is_numbers(value)
         opened = None if from_numbers else open_container(value)
         if opened is None:
             array = convert_array(value, format_path(argument, path))

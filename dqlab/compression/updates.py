@@ -3,13 +3,16 @@
 Their bytes are those of `compress` for ``{"update": tree, "replaced": flags, "before": digest}``. The tree has the
 structure of the model. There is one flag for each of its arrays: true for new values, and false for a difference. The
 digest is text, and covers the arrays of `before`. Updates of dqlab 0.16 and earlier have none.
+
+Format 8 adds ``"extras": {index: array}`` and ``"levels": levels``: the differences of some replaced arrays, by the
+positions of their flags, and the level of the scale by which each was divided. See `differences`.
 """
 
 from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable, Iterator
-from typing import cast
+from typing import NamedTuple, cast
 
 import numpy as np
 
@@ -17,11 +20,12 @@ from .._support._guesses.calls import explain_errors
 from ..bits import DecodeError
 from . import container
 from .arrays import convert_bytes
-from .contents import has_two_values, holds_integers, is_nonnegative
 from .decoding import decode_parts
 from .description import Branch, Key, Layout, Node, read_description
+from .differences import add, add_keeping_sign, is_fragile, is_trained, match_scales, needs_exact_extra, subtract
 from .exactness import Selection, select_leaves
 from .limits import MOST_ENTRIES, Limits
+from .normalisation import multiply_by_scales
 from .options import check_options
 from .repairs import encode_tree
 from .structure import Leaf, Path, flatten, format_path
@@ -31,12 +35,23 @@ UNLIMITED = 1 << 62  # entries of the receiver's own model
 NO_UPDATE = "data: these bytes were not written by dq.compress_update; read those of dq.compress with dq.decompress"
 OTHER_MODEL = "data: this update is for another model than before"
 OTHER_WEIGHTS = (
-    "before: has other weights than those that this update was made from, or has had it applied already. Pass the "
-    "sender's before, or stale=True to add the update to a model that has moved on"
+    "before: has other weights than those that this update was made from, or has had it applied already. In a series "
+    "of updates, the sender must go on from what the receiver has: before = dq.apply_update(before, data). Pass "
+    "stale=True only to add the updates of several senders to one model"
 )
-KEYS = ["update", "replaced", "before"]
+KEYS = ["update", "replaced", "before", "extras", "levels"]
 DIGEST_DIGITS = 12  # hexadecimal
 PIECE = 1 << 16  # entries that are hashed at a time
+
+
+class Contents(NamedTuple):
+    """The description of an update. Integers are indices of its arrays."""
+
+    model: Node
+    flags: int
+    digest: str | None
+    extras: dict[int, int]  # by the index of the new values
+    levels: int  # -1 without extras
 
 
 @explain_errors
@@ -64,6 +79,9 @@ def compress_update(
     - arrays without a negative entry in either state, such as variances and second moments;
     - arrays that have not changed. Those of floats cost a few bytes.
 
+    The receiver gets rounded weights. To send a series of updates, go on from those:
+    ``before = dq.apply_update(before, data)``. The next update then also corrects this one's error.
+
     Parameters
     ----------
     before, after : array, or a container of them, nested or not
@@ -79,7 +97,8 @@ def compress_update(
     Returns
     -------
     bytes
-        As from `compress`, with a slightly longer header.
+        As from `compress`, with a slightly longer header. The budget also pays for the differences of trained
+        arrays that arrive exactly, since ``stale=True`` needs them.
 
     Raises
     ------
@@ -107,19 +126,34 @@ def compress_update(
     replaced = np.zeros(len(leaves), bool)
     pairs = list(pair_arrays(root, old_root, "after", ValueError))
     refuse_shared_memory([(old_leaves[old_index], leaves[index]) for index, old_index in pairs])
+    extras = {}
     for index, old_index in pairs:
         old = old_leaves[old_index].array
         leaf = leaves[index]
         check_pair(old, leaf)
-        difference = None if index in named_exact else subtract(old, leaf.array, index in named_lossy)
+        difference = subtract(old, leaf.array)
         if difference is None:
             replaced[index] = True
+        elif difference.any() and (index in named_exact or (index not in named_lossy and is_fragile(old, leaf.array))):
+            replaced[index] = True
+            if is_trained(leaf):
+                extras[index] = difference
         else:
             leaves[index] = leaf._replace(array=difference)
     digest = digest_weights(old_leaves[old_index].array for _, old_index in pairs)
     wrapped = Branch("dict", {"update": root, "replaced": len(leaves), "before": digest})
-    leaves.append(Leaf(("replaced",), replaced, from_numbers=False))
     stay_exact = set(np.flatnonzero(replaced).tolist())
+    leaves.append(Leaf(("replaced",), replaced, from_numbers=False))
+    if extras:
+        rounded = [index for index in extras if index not in named_exact and not needs_exact_extra(leaves[index])]
+        weights = (leaves[index].array for index in np.flatnonzero(~replaced))
+        levels = np.zeros(replaced.size, np.int16)
+        levels[rounded] = match_scales([extras[index] for index in rounded], weights)
+        positions = {index: len(leaves) + k for k, index in enumerate(extras)}
+        stay_exact |= {positions[index] for index in extras.keys() - rounded}
+        leaves += [leaves[index]._replace(array=array, is_extra=True) for index, array in extras.items()]
+        wrapped.children.update(extras=Branch("dict", dict(positions.items())), levels=len(leaves))
+        leaves.append(Leaf(("levels",), levels, from_numbers=False))
     # Variances are replaced exactly. A difference without negative entries is no variance.
     return encode_tree(wrapped, leaves, stay_exact, named_lossy, options, limits, signs_matter=False)
 
@@ -136,8 +170,9 @@ def apply_update[State](before: State, data: bytes | np.ndarray, *, stale: bool 
     data : bytes, or a vector of uint8
     stale : bool
         True adds the update to a model that has moved on since the sender got it, as an asynchronous server does.
-        Other weights and a second application are then accepted. Arrays that arrive exactly, such as counters and
-        variances, still replace those of `before`.
+        Other weights and a second application are then accepted, and every trained array moves by its difference. In
+        an array without negative entries, an entry that would fall to 0 or below takes the sender's value. Counters,
+        masks, Python numbers and arrays with infinities replace those of `before`.
 
     Raises
     ------
@@ -156,22 +191,29 @@ def apply_update[State](before: State, data: bytes | np.ndarray, *, stale: bool 
         raise TypeError(f"stale: expected True or False, got {stale!r}")
     like: object = list(before) if isinstance(before, Iterator) else before
     old_root, old_leaves = flatten(like, Limits(UNLIMITED, "before", ValueError), "before")
-    entries = sum(leaf.array.size + 1 for leaf in old_leaves)  # with the flags
+    entries = 2 * sum(leaf.array.size + 1 for leaf in old_leaves)  # with the flags, the extras and their levels
     parts = container.split_parts(memoryview(convert_bytes(data)))
     limits = Limits(max(entries, 1), "data", lambda _: DecodeError(f"{OTHER_MODEL}, with more entries or arrays"))
     wrapped, layouts = read_description(parts.description, limits)
-    root, digest = unwrap(wrapped, layouts)
+    root, flags, digest, extras, levels = unwrap(wrapped, layouts)
     try:
         build = bind_template(like, root, layouts, argument="before")
         pairs = list(pair_arrays(root, old_root, "data", DecodeError))
     except DecodeError as error:
         raise DecodeError(f"{error}; the update is for another model") from None
-    if digest is not None and not stale and digest != digest_weights(old_leaves[index].array for _, index in pairs):
+    is_checked = digest is not None and bool(extras or not stale)
+    has_moved = is_checked and digest != digest_weights(old_leaves[index].array for _, index in pairs)
+    if has_moved and not stale:
         raise DecodeError(OTHER_WEIGHTS)
-    *arrays, replaced = decode_parts(parts, layouts)
+    arrays = decode_parts(parts, layouts)
     for index, old_index in pairs:
-        if not replaced[index]:
-            arrays[index] = add(old_leaves[old_index].array, arrays[index])
+        old = old_leaves[old_index].array
+        if not arrays[flags][index]:
+            arrays[index] = add(old, arrays[index])
+        elif has_moved and index in extras:
+            difference = arrays[extras[index]]
+            multiply_by_scales([difference], [int(arrays[levels][index])])
+            arrays[index] = add_keeping_sign(old, difference, arrays[index])
     return cast(State, build(arrays))
 
 
@@ -235,42 +277,25 @@ def check_pair(old: np.ndarray, leaf: Leaf) -> None:
         raise ValueError(f"{leaf.label}: expected {old.dtype} as in before, got floats; convert one of the two")
 
 
-@np.errstate(over="ignore", invalid="ignore")
-def subtract(old: np.ndarray, new: np.ndarray, may_round: bool) -> np.ndarray | None:
-    """The difference, or None for an array whose new values must be sent."""
-    if old.dtype.kind != "f" or new.dtype.kind != "f":
-        return None
-    if np.array_equal(old, new):
-        return np.broadcast_to(np.float32(0), new.shape)
-    is_discrete = has_two_values(new) or holds_integers(new)
-    is_variance = is_nonnegative(new) and is_nonnegative(old)
-    if (is_discrete or is_variance) and not may_round:
-        return None
-    difference = np.asarray(np.subtract(new, old, dtype=np.result_type(old, new, np.float32)))
-    return difference if np.isfinite(difference).all() else None
-
-
-@np.errstate(over="ignore")
-def add(old: np.ndarray, difference: np.ndarray) -> np.ndarray:
-    """The sum, in which rounding errors create no infinity."""
-    if old.dtype.kind != "f" or difference.dtype.kind != "f" or not np.isfinite(difference).all():
-        raise DecodeError("data: it adds to an array what is not a finite difference of floats")
-    if not difference.any():
-        return old.astype(old.dtype.newbyteorder("="))
-    total = np.asarray(old + difference)
-    largest = np.finfo(total.dtype).max
-    return np.asarray(total.clip(-largest, largest, out=total, where=np.isfinite(old)))
-
-
-def unwrap(wrapped: Node, layouts: list[Layout]) -> tuple[Node, str | None]:
-    """The node of the model and the digest of its weights, in the description of an update."""
-    if not isinstance(wrapped, Branch) or list(wrapped.children) not in (KEYS, KEYS[:-1]):
+def unwrap(wrapped: Node, layouts: list[Layout]) -> Contents:
+    if not isinstance(wrapped, Branch) or list(wrapped.children) not in (KEYS, KEYS[:3], KEYS[:2]):
         raise DecodeError(NO_UPDATE)
-    digest = wrapped.children.get("before")
-    if not isinstance(digest, str | None):
+    model, flags, digest, listed, levels = map(wrapped.children.get, KEYS)
+    if not isinstance(flags, int) or not isinstance(digest, str | None):
         raise DecodeError(NO_UPDATE)
-    count = len(layouts) - 1
-    flags = wrapped.children["replaced"]
-    if flags != count or layouts[count].shape != (count,) or layouts[count].dtype != bool:
+
+    def check_array(node: Node, shape: tuple[int, ...], *dtypes: type) -> int:
+        if not isinstance(node, int) or layouts[node].shape != shape or layouts[node].dtype not in dtypes:
+            raise DecodeError(NO_UPDATE)
+        return node
+
+    check_array(flags, (flags,), bool)
+    if len(wrapped.children) < len(KEYS):
+        return Contents(model, flags, digest, {}, -1)
+    if not isinstance(listed, Branch) or not listed.children.keys() <= set(range(flags)):
         raise DecodeError(NO_UPDATE)
-    return wrapped.children["update"], digest
+    extras = {
+        int(index): check_array(node, layouts[int(index)].shape, np.float32, np.float64)
+        for index, node in listed.children.items()
+    }
+    return Contents(model, flags, digest, extras, check_array(levels, (flags,), np.int16))

@@ -455,6 +455,19 @@ def test_an_update_gives_the_same_model(folder):
     assert {name: describe(array) for name, array in arrays.items()} == read_expected(folder)
 
 
+@for_every("update")
+def test_a_stale_update_gives_the_same_model(folder):
+    data = (folder / "update.dqz").read_bytes()
+    with np.load(folder / "before.npz") as before:
+        moved = dq.apply_update(dict(before), data)
+    if data[3] < 8:  # these replace the arrays that arrive exactly
+        stale = dq.apply_update(moved | {"variance": np.full(3, 9.0)}, data, stale=True)
+        assert stale["variance"].tolist() == moved["variance"].tolist()
+    else:
+        with np.load(folder / "stale.npz") as expected:
+            np.testing.assert_equal(dq.apply_update(moved, data, stale=True), dict(expected))
+
+
 @pytest.fixture(scope="module")
 def run_ranks():
     pytest.importorskip("torch", reason="PyTorch is not installed: the extra torch has it")

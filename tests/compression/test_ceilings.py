@@ -30,6 +30,13 @@ MADE_UP = {
     "vectors": [draw(9000), draw(9000, seed=1) / 1e12, draw(30_000, seed=2) * (rng.random(30_000) < 0.1) / 100],
     "positive": [10 * draw((100, 100)), rng.uniform(0.5, 1.5, (100, 100)), draw((100, 100), seed=1) / 10],
 }
+RELU = np.maximum(rng.normal(size=(4, 10_000)), 0)
+ON_GRIDS = {
+    "small activations": [draw(10_000), RELU[0] / 100],
+    "small weights": [100 * RELU[1], draw(10_000)],
+    "only activations": [RELU[2], RELU[3] / 1000],
+    "log-normal": [rng.standard_t(2, 30_000), rng.lognormal(0, 2, 10_000) / 1e4],
+}
 MODELS = {
     "google-t5/t5-small": r"shared|encoder\.block\.0\.",
     "openai-community/gpt2": r"wte|wpe|h\.0\..*weight",
@@ -64,6 +71,24 @@ def check_rates(arrays, rates, **options):
 @pytest.mark.parametrize("name", MADE_UP)
 def test_more_bits_give_less_error_in_every_array(name, options):
     check_rates(MADE_UP[name], RATES[1:] if name == "positive" else RATES, **options)
+
+
+@pytest.mark.parametrize("options", [{}, {"normalise": True}], ids=str)
+@pytest.mark.parametrize("name", ON_GRIDS)
+def test_more_bits_give_less_error_in_arrays_without_negative_entries(name, options):
+    """At lower rates a grid has so few points that the bits which it leaves to the other arrays vary too much."""
+    check_rates(ON_GRIDS[name], RATES[3:], **options)
+
+
+@pytest.mark.parametrize(("bits", "ceiling"), [(2, 0.77), (3, 0.3), (4, 0.14), (8, 0.0098)])
+def test_short_arrays_without_negative_entries_meet_the_ceiling_for_every_seed(bits, ceiling):
+    for seed in range(8):
+        own = dq.stream(seed, "short arrays")
+        small = [np.maximum(own.normal(size=1000), 0), own.lognormal(0, 2, 300), own.random(300), own.normal(size=1000)]
+        arrays = [own.standard_t(2, 1000), *(array / 1e4 for array in small)]
+        received = dq.decompress(dq.compress(arrays, bits, seed))
+        assert max(map(compare, received, arrays)) < 1.1 * ceiling
+        assert all(array.min() >= 0 for array in received[1:4])
 
 
 def load_corners(model):

@@ -76,8 +76,8 @@ def test_made_up_descriptions_are_refused(text):
 def test_other_data_and_later_formats_say_so():
     with pytest.raises(DecodeError, match="not written by"):
         dq.decompress(b"\x80\x04 a pickle")
-    with pytest.raises(DecodeError, match="format 8"):
-        dq.decompress(b"DQZ\x08" + make_example()[4:])
+    with pytest.raises(DecodeError, match="format 9"):
+        dq.decompress(b"DQZ\x09" + make_example()[4:])
     with pytest.raises(DecodeError, match="max_entries is 100"):
         dq.decompress(make_example(), max_entries=100)
     with pytest.raises(TypeError, match="bytes"):

@@ -35,6 +35,13 @@ BUFFERS = {
     "frozen": (draw((90, 90), "f2"), draw((90, 90), "f2")),
     "empty": (np.zeros((0, 3)), np.zeros((0, 3))),
 }
+REPLACED = {
+    "update": {"w": draw(3)},
+    "replaced": np.array([True]),
+    "before": "digest",
+    "extras": {0: draw(3, seed=1)},
+    "levels": np.zeros(1, "i2"),
+}
 
 
 @pytest.mark.parametrize("name", BUFFERS)
@@ -94,6 +101,13 @@ def test_states_that_do_not_match_are_named(after, said):
         ({"update": {"w": np.zeros(10**6)}, "replaced": np.array([False])}, "entries"),
         ({"update": {"w": None}, "replaced": np.zeros(0, bool)}, "expected an array"),
         ({"update": {"w": np.arange(3)}, "replaced": np.array([False])}, "finite difference"),
+        (REPLACED | {"extras": None}, "not written by"),
+        (REPLACED | {"extras": {1: draw(3)}}, "not written by"),
+        (REPLACED | {"extras": {"w": draw(3)}}, "not written by"),
+        (REPLACED | {"extras": {0: draw(1)}}, "not written by"),
+        (REPLACED | {"extras": {0: np.arange(3)}}, "not written by"),
+        (REPLACED | {"levels": np.zeros(1)}, "not written by"),
+        (REPLACED, "other weights"),
     ],
 )
 def test_bytes_that_are_no_update_of_this_model_are_refused(sent, said):
@@ -129,6 +143,109 @@ def test_a_server_adds_stale_updates_to_a_model_that_has_moved_on():
     assert compare(model - WEIGHT, sum(changes)) < 0.01
     with pytest.raises(TypeError, match="stale: expected True or False"):
         dq.apply_update(model, b"", stale="no")
+
+
+def serve(before, clients, **options):
+    """The model of a server that has added the update of each client in turn."""
+    model = before
+    for after in clients:
+        model = dq.apply_update(model, dq.compress_update(before, after, 8, transform=False, **options), stale=True)
+    return model
+
+
+TRAINED = {
+    "scales": (np.ones(64, "f4"), draw(64) / 50),
+    "exp_avg_sq": (1 + draw((30, 30)) ** 2, draw((30, 30), seed=1) / 50),
+    "after a step by signs": (np.ones(64), np.sign(draw(64, float)) / 50),
+    "two biases": (np.array([0.3, -0.2]), np.array([-0.21, 0.1])),
+    "a temperature": (np.array(2.6), np.array(0.03)),
+    "named as exact": (draw(64), draw(64, seed=1)),
+}
+
+
+@pytest.mark.parametrize("name", TRAINED)
+def test_a_trained_array_arrives_exactly_and_moves_by_the_sum_of_stale_updates(name):
+    old, change = TRAINED[name]
+    options = {"exact": name} if name == "named as exact" else {}
+    before = {"weight": WEIGHT, name: old}
+    clients = [{"weight": WEIGHT + CHANGE, name: old + factor * change} for factor in (1, -0.5, 2, 0)]
+    data = dq.compress_update(before, clients[0], transform=False, **options)
+    assert data[3] == 8
+    assert 8 * len(data) <= 2 * (WEIGHT.size + old.size)
+    for stale in False, True:
+        assert np.array_equal(dq.apply_update(before, data, stale=stale)[name], old + change)
+    np.testing.assert_allclose(serve(before, clients, **options)[name], old + 2.5 * change, rtol=1e-6, atol=1e-6)
+
+
+@pytest.mark.parametrize("unit", [1e-12, 1, 1e4])
+def test_the_stale_differences_of_a_large_positive_matrix_are_rounded_like_those_of_weights(unit):
+    before = [WEIGHT, unit * (1 + draw((60, 60)) ** 2)]
+    changes = [unit * draw((60, 60), seed=k) / 100 for k in (1, 2, 3)]
+    model = serve(before, [[WEIGHT + CHANGE, before[1] + change] for change in changes])
+    assert compare(model[1] - before[1], sum(changes)) < 1e-4
+    assert compare(model[0] - WEIGHT, 3 * CHANGE) < 1e-4
+
+
+@pytest.mark.parametrize("name", sorted(BUFFERS.keys() - {"second moments", "frozen", "unchanged infinities"}))
+def test_a_stale_update_replaces_counters_and_masks(name):
+    old, new = BUFFERS[name]
+    before = {"weight": WEIGHT, "buffer": old, "rate": 0.1}
+    after = {"weight": WEIGHT + CHANGE, "buffer": new, "rate": 0.09}
+    assert dq.compress_update(before, after, transform=False)[3] < 8
+    model = serve(before, [after, after])
+    assert np.array_equal(model["buffer"], new)
+    assert model["rate"] == 0.09
+
+
+@pytest.mark.parametrize("dtype", ["f2", "f4", "f8"])
+def test_an_entry_of_a_variance_that_would_not_stay_positive_takes_the_senders_value(dtype):
+    before = np.array([1, 1, 1, 1, 0], dtype)
+    first = np.array([0.25, 0.5, 0.75, 1.5, 0], dtype)
+    second = np.array([0.125, 0.5, 0.5, 2, 0], dtype)
+    assert serve(before, [first, second]).tolist() == [0.125, 0.5, 0.25, 2.5, 0]
+
+
+def test_a_scale_that_has_become_negative_is_no_variance():
+    clients = np.array([[-0.5, 0.25, 1], [0.75, 0.25, 1.5]])
+    assert serve(np.ones(3), clients, exact="*").tolist() == [-0.75, -0.5, 1.5]
+
+
+@pytest.mark.filterwarnings("ignore:bits. the arrays that stay exact")
+def test_a_server_adds_up_the_training_of_a_network_with_normalisation_layers():
+    torch = pytest.importorskip("torch")
+    nn = torch.nn
+    torch.manual_seed(0)
+    net = nn.Sequential(nn.Linear(90, 60), nn.BatchNorm1d(60), nn.Linear(60, 60), nn.LayerNorm(60), nn.Linear(60, 1))
+    before = copy.deepcopy(net.state_dict())
+    clients = []
+    for steps in 1, 9, 12:
+        net.load_state_dict(before)
+        optimiser = torch.optim.Adam(net.parameters())
+        for _ in range(steps):
+            optimiser.zero_grad()
+            (net(torch.randn(32, 90)) - 1).square().mean().backward()
+            optimiser.step()
+        clients.append(copy.deepcopy(net.state_dict()))
+    model = serve(before, clients)
+    for name, _ in net.named_parameters():
+        total = sum(after[name] - before[name] for after in clients)
+        assert compare((model[name] - before[name]).numpy(), total.numpy()) < 1e-3, name
+    assert model["1.running_var"].min() > 0
+    assert model["1.num_batches_tracked"] == 12
+
+
+def test_the_advice_for_a_series_of_updates_keeps_the_error_of_one():
+    weights = before = received = WEIGHT[:50]
+    errors = []
+    for step in range(20):
+        weights = weights + draw(weights.shape, seed=step + 1) / 100
+        data = dq.compress_update(before, weights, 3, step, transform=False)
+        received = dq.apply_update(received, data)
+        before = dq.apply_update(before, data)
+        errors.append(compare(received, weights))
+    assert max(errors) < 1.2 * errors[0]
+    with pytest.raises(DecodeError, match=re.escape("before = dq.apply_update(before, data)")):
+        dq.apply_update(received, dq.compress_update(weights, weights + CHANGE[:50], transform=False))
 
 
 class Array:

@@ -319,14 +319,17 @@ def write_offsets(folder: Path) -> None:
 
 
 def write_update(folder: Path) -> None:
-    """A model, and an update of format 7 with a digest, a lifted difference, replaced arrays and an unchanged one."""
+    """A model, and an update of format 8: a digest, a lifted difference, replaced and unchanged arrays, and extras."""
     weight, change = dq.stream(0, "model").standard_normal((2, 16, 16), np.float32)
     before = {"weight": weight, "bias": weight[0], "frozen": weight[1], "variance": np.ones(3), "steps": np.array(0)}
     after = {"weight": weight + change, "bias": change[0] / 100, "variance": np.arange(3) / 7, "steps": np.array(5)}
     before["small"] = weight.T
     after["small"] = weight.T + change.T / 300
-    data = dq.compress_update(before, before | after, bits=4, lossy=["weight", "bias"])
-    assert data[3] == 7
+    before["factors"] = 1e3 + weight[:4]
+    after["factors"] = 1e3 + weight[:4] + 50 * change[:4]
+    data = dq.compress_update(before, before | after, bits=8, lossy=["weight", "bias"])
+    assert data[3] == 8
     np.savez(folder / "before.npz", **before)
     (folder / "update.dqz").write_bytes(data)
     write_expected(folder, {name: describe(array) for name, array in dq.apply_update(before, data).items()})
+    np.savez(folder / "stale.npz", **dq.apply_update(dq.apply_update(before, data), data, stale=True))
