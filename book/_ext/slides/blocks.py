@@ -19,6 +19,9 @@ def flatten(section: Tag) -> list[Tag]:
     """The blocks of a section and its subsections, except exercises and cells that show nothing."""
     for hint in section.select(".dq-skip"):  # where a reader may skip to; a lecture does not
         hint.decompose()
+    for lab in section.select(":scope > .tag_lab"):  # the page shows a lab first, but a lecture explains it first
+        for question in section.select(":scope > p:has(+ .dropdown, + .dq-lab-task)")[:1]:
+            question.insert_before(lab)
     blocks = []
     for child in section.select(":scope > *"):
         if child.name == "section":

@@ -57,7 +57,8 @@ def quote_paragraph(blocks: list[Tag], index: int, free: int) -> str:
     """A paragraph that a slide needs. If it opens with a pronoun, the end of the paragraph before comes with it."""
     paragraph = blocks[index]
     endings = list_endings(paragraph)
-    fitting = [text for text in endings if is_marked(paragraph) or count_words(parse(text)) <= MAX_LEAD_WORDS]
+    is_whole = is_marked(paragraph) or paragraph.css.match("section:has(> .tag_lab) > p:first-of-type")
+    fitting = [text for text in endings if is_whole or count_words(parse(text)) <= MAX_LEAD_WORDS]
     text = fitting[0] if fitting else endings[-1]
     while OPENS_WITH_PRONOUN.match(parse(text).text) and is_free_paragraph(blocks, index - 1, free):
         index -= 1
