@@ -59,6 +59,12 @@ def test_every_quantizer_of_the_library_can_leave_it_out(record):
         assert repr(bind_dim(record.cls(**arguments), whole.dim)) == repr(whole)
 
 
+def test_a_decimal_grid_can_leave_it_out_although_it_has_a_constructor_of_its_own():
+    assert bind_dim(dqq.DecimalGrid(digits=2, bound=10), 4) == dqq.DecimalGrid(digits=2, dim=4, bound=10)
+    with pytest.raises(ValueError, match="digits"):
+        dqq.DecimalGrid(digits=9, bound=10)
+
+
 def test_each_vector_gives_its_own_dimension():
     q = dqq.TopK(k=3)
     for u in (V, V[:5]):

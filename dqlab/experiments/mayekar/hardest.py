@@ -9,6 +9,7 @@ from ..._support import _checks
 from ...lab import sweep
 from ...problems import bernoulli_oracle, paninski_oracle, query
 from ...quantizers import nbits, quantize, second_moment_bound
+from ...quantizers._interface.unsized import bind_dim
 from ...theory import mayekar as theory
 from ...theory._intervals import estimate_mean
 
@@ -66,10 +67,11 @@ def hardest_errors(kind, dim, p, quantizers, steps, deltas, *, trials=20, seed=0
     """
     _checks.choice(kind, "kind", tuple(ORACLES))
     steps = _checks.integer(steps, "steps", 1)
+    quantizers = {name: bind_dim(one, dim) for name, one in dict(quantizers).items()}
     result = sweep(
         _trial,
         {
-            "name": dict(quantizers),
+            "name": quantizers,
             "delta": list(map(float, deltas)),
             "kind": [kind],
             "p": [float(p)],

@@ -7,6 +7,7 @@ import numpy as np
 from ..._support import _checks
 from ...algorithms import nonconvex_schedule, quantimed_dsgd
 from ...lab import sweep
+from ...quantizers._interface.unsized import bind_dim
 from ...theory import reisizadeh as theory
 from .nonconvex_terms import nonconvex_constants
 
@@ -58,6 +59,7 @@ def nonconvex_rates(
     """
     scale = _checks.integer(scale, "scale", 1)
     steps = [_checks.integer(T, "steps", 1) * scale for T in steps]
+    quantizer = bind_dim(quantizer, problem.dim)
     setting = {"problem": problem, "mixing": mixing, "quantizer": quantizer, "work": work, "speeds": speeds}
     trial = functools.partial(_trial, setting=setting, a=_checks.positive(a, "a"), e=_checks.positive(e, "e"))
     return sweep(trial, {"steps": steps}, trials, seed, store, backend, jobs, progress)
