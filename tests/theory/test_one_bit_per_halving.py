@@ -153,7 +153,7 @@ def test_a_coarse_hessian_breaks_the_scheme():
 
 def test_with_lipschitz_hessians_the_excess_bits_grow_like_a_logarithm_in_each_direction():
     workers = Workers(kappa=6, bend=3)
-    excess = []
+    excess, logarithms = [], []
     for halvings in (25, 100, 400):
         rounds = bounds.count_halving_rounds(workers.kappa, DIM, halvings)
         limit = 1 / (24 * workers.bend * ROOT**5 * rounds**3)
@@ -167,27 +167,27 @@ def test_with_lipschitz_hessians_the_excess_bits_grow_like_a_logarithm_in_each_d
         drift = [workers.compute_hessians(point) - workers.compute_hessians(x) for point in visited[:5]]
         assert np.abs(drift).max() <= allowed
         excess.append([up + run.up - halvings, down + len(run.broadcasts) - halvings])
-    first_rise, second_rise = np.diff(excess, axis=0)
-    assert np.all((0 < second_rise) & (second_rise < 1.5 * first_rise))  # 4 times if a halving cost more than one bit
+        logarithms.append([math.log(rounds)])
+    early, late = np.diff(excess, axis=0) / np.diff(logarithms, axis=0)
+    np.testing.assert_allclose(late, early, rtol=0.06)  # 1.1 bits per halving would raise the later slope by more
 
 
+def count_answers(minimisers, error):
+    """The fewest points that leave no minimiser on a line farther away than the error. The greedy choice is optimal."""
+    answers, reach = 0, -math.inf
+    for minimiser in sorted(minimisers):
+        if minimiser > reach:
+            answers += 1
+            reach = minimiser + 2 * error
+    return answers
+
+
+@pytest.mark.parametrize("halvings", [1, 3, 8])
 @pytest.mark.parametrize("count", [2, 5])
-def test_a_worker_must_receive_one_bit_less_than_the_halvings(count):
-    """Worker 0 keeps its loss, and the others move their common minimiser through the unit ball."""
-    halvings = 3
-    workers = Workers(kappa=2, bend=0, count=count)
-    workers.matrices = np.array([EYE * Decimal(1)] * count)
-    spacing = 2.01 * 2.0**-halvings * count / (count - 1)  # no answer then serves two minimisers of the mean
-    grid = spacing * np.array(list(itertools.product(range(-3, 4), repeat=DIM)))
-    points = to_decimal(grid[np.linalg.norm(grid, axis=1) <= 1])
-    heard = set()
-    for point in points:
-        workers.own = np.array([0 * point] + [point] * (count - 1))
-        workers.minimiser = average(workers.own)
-        run = solve_quadratics(workers, halvings)
-        assert workers.measure_distance(run.path[-1]) <= Decimal(2) ** -halvings
-        heard.add(tuple(run.broadcasts))
-    assert len(heard) == len(points)
-    # A packing finds fewer points than the proof's volumes, but no fewer than one halving less would give.
-    assert len(points) >= 2 ** ((halvings - 2) * DIM)
-    assert len(run.broadcasts) >= halvings - 1
+def test_a_worker_must_receive_one_bit_less_than_the_halvings_and_with_two_workers_that_is_enough(count, halvings):
+    """The proof's problems with one unknown: worker 0 keeps its loss, and the others move their common minimiser."""
+    others = np.linspace(-1, 1, 2**14 + 1)
+    minimisers = np.mean([0 * others] + [others] * (count - 1), axis=0)
+    needed = math.log2(count_answers(minimisers, 2.0**-halvings))  # for the best of all schemes
+    least = bounds.count_least_received(halvings)
+    assert needed == least if count == 2 else least < needed <= least + 1

@@ -46,3 +46,8 @@ def count_quadratic_bits(kappa: float, dim: int, halvings: int) -> float:
     """The uplink of workers with quadratics, who send their Hessians and then one sign per coordinate and round."""
     rounds = count_halving_rounds(kappa, dim, halvings)
     return rounds + (dim + 1) / 2 * math.ceil(math.log2(2 * kappa * dim**1.5 * rounds**2))
+
+
+def count_least_received(halvings: float) -> float:
+    """The bits per coordinate that a worker must receive, in a deterministic scheme with a fixed budget per round."""
+    return halvings - 1
