@@ -739,6 +739,9 @@ admm-theorem-rounds: >-
 admm-corollary-signs: >-
   By symmetry, the rotated signs have the mean $\beta w$, with $\beta\ge2/\pi$. Divided by $\beta$, they are an unbiased
   quantizer, whose relaxed move is $\frac{16}9q$.
+admm-proposition-stop: >-
+  The mean gradient is at most $\mu B$ long, and strong convexity turns this into a distance. The start is at least
+  $\norm{x-x_0}-B$ from the minimiser.
 admm-corollary-bits: >-
   The floor's noise uses up a twentieth of each round's gain. The scales then stay near the floor, so their codes are short.
 admm-theorem-halving: >-

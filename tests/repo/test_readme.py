@@ -135,6 +135,7 @@ def test_the_table_of_the_papers_quotes_the_stored_results():
 
 
 def test_the_quoted_answer_is_the_stored_one():
+    from dqlab.experiments._total_bits import proved
     from dqlab.workbench._questions import stored
     from dqlab.workbench._questions.catalogue import QUESTIONS
 
@@ -145,15 +146,10 @@ def test_the_quoted_answer_is_the_stored_one():
     with_momentum = stored.find_answer("bits", values | {"momentum": True})
     assert workers == 4 and f"`{stored.TABLE.source}`" in README
 
-    with (ROOT / "dqlab" / "experiments" / "_total_bits" / "growth.csv").open(encoding="utf8") as file:
-        totals = {
-            (row["method"], row["workers"]): f"{float(row['bits']) + float(row['received']):,.0f}"
-            for row in csv.DictReader(file)
-            if (row["data"], row["ridge"], row["degree"]) == ("breast_cancer", "0.003", "1")
-        }
-    methods = ["L-BFGS, float32", "L-BFGS, few bits", "ADMM, learned springs"]
+    totals = proved.read_totals().both.map("{:,.0f}".format)
     rows = re.findall(r"^\|[^|]+\| ([\d,]+) \| ([\d,]+) \|$", README, flags=re.M)
-    assert rows == [(totals[method, "4"], totals[method, "32"]) for method in methods]
+    methods = [proved.FLOAT_LBFGS, proved.NEWTON, proved.ADMM]
+    assert rows == [(totals[one, "breast_cancer"], totals[one, "breast_cancer, 32 workers"]) for one in methods]
     bound = re.search(r"needs about (\d+)", README)[1]
     for answer in (plain, with_momentum):
         assert answer.rows[0] == "ADMM, adaptive" and int(bound) == round(answer.band[1])

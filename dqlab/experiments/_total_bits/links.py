@@ -30,13 +30,14 @@ class ShortLinks:
     """Links that carry a short scale, and the cell of each coordinate after a public random rotation.
 
     `transmit` takes one vector per link, and returns what is decoded. `bits` is the total of one link so far.
-    All links' codes are packed side by side; with several links, `cells` is a power of two, so they share no bit.
+    All links' codes travel in one message, for speed, and each link pays the length of a message with its own alone.
     """
 
     def __init__(self, count: int, dim: int, cells: int, rng: np.random.Generator) -> None:
         self.bits = 0
         self.rng = rng
         self.quantizer = quantizers.UniformScalar(cells, count * dim)
+        self.length = quantizers.send(quantizers.UniformScalar(cells, dim), np.zeros(dim)).nbits
         self.range = cells * WIDTHS[cells] / 2  # in units of the root mean square
         self.exponents = np.zeros(count, dtype=np.int64)
 
@@ -54,7 +55,7 @@ class ShortLinks:
         limits = self.range * 2.0 ** (self.exponents[:, None] / STEPS_PER_OCTAVE)
 
         cells = quantizers.send(self.quantizer, (rotated / limits + TIE).clip(-1, 1).ravel())
-        self.bits += (scales.nbits + cells.nbits) // count
+        self.bits += scales.nbits // count + self.length
         decoded = limits * quantizers.receive(self.quantizer, cells).reshape(count, dim)
         return idct(decoded, norm="ortho") * flips
 

@@ -1,4 +1,7 @@
-"""The totals of ADMM on the problems of `tuning`, and of its rivals with momentum, local steps or Hessians."""
+"""The bits until an observer who knows the minimiser sees six digits, for ADMM and its weaker rivals.
+
+A run that must stop by itself needs more. `proved` has such totals, for ADMM and its strongest rivals.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,6 @@ from ..._support._console import as_command
 from ...algorithms._engine.entry_point import run
 from ...protocols import Quantizer
 from .._origins import record_origin
-from . import learned_hessians, quasi_newton, sent_hessians
 from .measured_range import FLOAT_BITS, SHORT_BITS, run_admm, run_differences
 from .tuning import LABELS, ROUNDS, SEEDS, TARGET, Case, build_problem
 
@@ -30,45 +32,18 @@ LOCODL_STEPS = 6000  # its steps are local ones
 MOST_BITS = 1500.0  # per coordinate and worker; the search gives up beyond them
 DEFAULTS = "ADMM, learned springs"
 TO_THE_END = f"{DEFAULTS}, until it stops"
-NEWTON = "Newton, learned Hessians"
-FLOAT_LBFGS = "L-BFGS, float32"
-SHORT_LBFGS = "L-BFGS, few bits"
-SENT_HESSIANS = "Newton, sent Hessians"
-BROADCASTING = (NEWTON, SENT_HESSIANS, FLOAT_LBFGS, SHORT_LBFGS)  # the rivals whose server sends a message of its own
-FINALISTS = 4  # so many of their settings are tried with all seeds,
-FINAL_RATIO = 1.2  # unless they need this much more than the best
-MANY = ", 32 workers"
-BEYOND = 0.1  # their runs go on to this fraction of the target, which shows whether they stay below it
 
 Setting = Mapping[str, float]
 Grid = Mapping[str, Sequence[float]]
 
-# The step size is 2^(j / 4) times 1 / sqrt(mu L) for ADMM, LoCoDL's theoretical one, a Newton step,
-# an L-BFGS step, or else 2 / (L + mu). Without j, a method runs with the library's defaults.
+# The step size is 2^(j / 4) times 1 / sqrt(mu L) for ADMM, LoCoDL's theoretical one,
+# or else 2 / (L + mu). Without j, a method runs with the library's defaults.
 SPLITTING: Grid = {"j": range(-4, 11)}
 HEAVY_BALL: Grid = {"j": range(-8, 15), "momentum": (0.0, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7)}
 LOCODL: Grid = {"j": range(0, 15, 2), "chance": (0.05, 0.1, 0.2, 0.4, 0.8), "memory": (0.2, 0.4, 0.7, 1.0)}
-HESSIANS: Grid = {
-    "j": (-1, 0, 1, 2, 3),
-    "prior": (0.02, 0.04, 0.08, 0.16, 0.32),
-    "forgetting": (0.85, 0.94),
-    "level": (0.7, 0.85),
-    "reply_cells": (2, 3),
-}
-LBFGS: Grid = {"j": (0, -2), "line_search": (0, 1)}
 GRIDS: dict[str, Grid] = {
     DEFAULTS: {},
     TO_THE_END: {},
-    DEFAULTS + MANY: {},
-    NEWTON: HESSIANS,
-    NEWTON + MANY: HESSIANS,
-    SHORT_LBFGS: {
-        **LBFGS,
-        "cells": (2, 4, 8, 16, 32, 64, 128, 256),
-        "fewer": (1, 2),
-    },  # the reply has `fewer` times fewer cells
-    FLOAT_LBFGS: LBFGS,
-    SENT_HESSIANS: {"entry_cells": (4, 16, 64, 256, 1024), "period": (3, 6, 9, 14, 1000), "cells": (4, 8, 32, 256, 0)},
     "ADMM, float32": SPLITTING,
     "ADMM, one-bit code, gradient steps": {**SPLITTING, "local_steps": [25]},
     "ADMM, 4-bit range, gradient steps": {**SPLITTING, "local_steps": [25], "relaxation": (0.5, 0.75, 1.0)},
@@ -117,27 +92,6 @@ def choose_quantizer(setting: Setting, dim: int) -> Quantizer:
     return quantizers.Float32(dim)
 
 
-def run_broadcasting(case: Case, method: str, setting: Setting, seed: int, most_bits: float) -> Trace:
-    """Run Newton's method or L-BFGS. `most_bits` is for both directions together."""
-    problem, _ = build_problem(*case)
-    damping = 2 ** (setting.get("j", 0) / 4)
-    ending = (BEYOND * TARGET, most_bits * problem.dim)
-    if method.startswith(NEWTON):
-        fit = (setting["prior"], setting["forgetting"], setting["level"])
-        newton = learned_hessians.Tuning(damping, *fit, int(setting["reply_cells"]))
-        rows = learned_hessians.run_newton(problem, newton, seed, *ending)
-    elif method == SENT_HESSIANS:
-        sent = sent_hessians.Tuning(*(int(setting[name]) for name in sent_hessians.Tuning._fields))
-        rows = sent_hessians.run_newton(problem, sent, seed, *ending)
-    else:
-        cells = int(setting.get("cells", 0))
-        reply_cells = max(cells // int(setting["fewer"]), 2) if cells else 0
-        lbfgs = quasi_newton.Tuning(cells, reply_cells, damping, bool(setting["line_search"]))
-        rows = quasi_newton.run_lbfgs(problem, lbfgs, seed, *ending)
-    distances, sent, received = rows.T
-    return Trace(distances, sent / problem.dim, np.arange(len(rows)), received / problem.dim)
-
-
 def run_in_numpy(case: Case, method: str, setting: Setting, most_bits: float) -> Trace:
     """Run one of the methods with a 4-bit range."""
     problem, unit = build_problem(*case)
@@ -159,8 +113,6 @@ def run_in_numpy(case: Case, method: str, setting: Setting, most_bits: float) ->
 def run_method(case: Case, method: str, setting: Setting, seed: int, most_bits: float) -> Trace:
     """`most_bits`, per coordinate and worker, ends the run."""
     family, code = method.split(", ")[:2]
-    if method.startswith(BROADCASTING):
-        return run_broadcasting(case, method, setting, seed, most_bits)
     if code == "4-bit range":
         return run_in_numpy(case, method, setting, most_bits)
     problem, unit = build_problem(*case)
@@ -200,17 +152,10 @@ def measure_run(case: Case, method: str, setting: Setting, seed: int, most_bits:
     return Total(float(bits[arrival]), float(downlink), float(rounds), float(gradients[arrival]))
 
 
-def measure_cost(method: str, total: Total) -> float:
-    """What the search minimises, and what a budget limits. Forwarded replies grow with the uplink."""
-    return total.both if method.startswith(BROADCASTING) else total.bits
-
-
-def measure_total(
-    case: Case, method: str, setting: Setting, most_bits: float = math.inf, seeds: Sequence[int] = SEEDS
-) -> Total:
+def measure_total(case: Case, method: str, setting: Setting, most_bits: float = math.inf) -> Total:
     """Return the total of a setting; that of the run with the median total in both directions if it is random."""
-    is_random = method.startswith(("LoCoDL", DEFAULTS, "Newton", SHORT_LBFGS)) or method.endswith("QSGD")
-    seeds = seeds if is_random else [0]
+    is_random = method.startswith(("LoCoDL", DEFAULTS)) or method.endswith("QSGD")
+    seeds = SEEDS if is_random else [0]
     totals = []
     for seed in seeds:
         totals.append(measure_run(case, method, setting, seed, most_bits))
@@ -219,39 +164,22 @@ def measure_total(
     return sorted(totals, key=lambda total: (total.both, total))[len(seeds) // 2]
 
 
-def choose_finalists(case: Case, method: str, settings: Sequence[Setting], most_bits: float) -> list[Setting]:
-    """The best few settings for one seed. Large grids cannot afford all seeds."""
-    totals = np.full(len(settings), math.inf)
-    for index in np.random.default_rng(0).permutation(len(settings)):
-        limit = min(np.sort(totals)[FINALISTS - 1], FINAL_RATIO * totals.min(), most_bits)
-        totals[index] = measure_run(case, method, settings[index], 0, limit).both
-    return [settings[index] for index in np.argsort(totals, kind="stable")[:FINALISTS] if totals[index] < math.inf]
-
-
-def tune_method(
-    case: Case, method: str, seeds: Sequence[int] = SEEDS, most_bits: float = MOST_BITS
-) -> tuple[Total, Setting]:
+def tune_method(case: Case, method: str) -> tuple[Total, Setting]:
     """Return the least total of a method, and its setting. Only a setting that leads is run to the end."""
     grid = GRIDS[method]
     if not grid:
-        return measure_total(case, method, {}, seeds=seeds), {}
+        return measure_total(case, method, {}), {}
     combinations = itertools.product(*grid.values())
     settings: list[Setting] = [dict(zip(grid, values, strict=True)) for values in combinations]
-    if method.startswith(BROADCASTING):
-        settings = choose_finalists(case, method, settings, most_bits)
     best: tuple[Total, Setting] = MISSED, {}
     for index in np.random.default_rng(0).permutation(len(settings)):  # so that a good bound is found early
         setting = settings[index]
-        least = measure_cost(method, best[0])
-        if measure_cost(method, measure_total(case, method, setting, min(least, most_bits), seeds)) < least:
-            total = measure_total(case, method, setting, most_bits, seeds)
-            if measure_cost(method, total) < least:
+        least = best[0].bits  # forwarded replies grow with the uplink
+        if measure_total(case, method, setting, min(least, MOST_BITS)).bits < least:
+            total = measure_total(case, method, setting, MOST_BITS)
+            if total.bits < least:
                 best = total, setting
     return best
-
-
-def choose_case(data: str, method: str) -> Case:
-    return Case(data, workers=32) if method.endswith(MANY) else Case(data)
 
 
 def read_totals() -> pd.DataFrame:
@@ -268,7 +196,7 @@ def store_totals(beginnings: tuple[str, ...] = ("",)) -> None:
     rows = []
     for method, data in itertools.product(GRIDS, LABELS):
         if method.startswith(beginnings):
-            total, setting = tune_method(choose_case(data, method), method)
+            total, setting = tune_method(Case(data), method)
             print(f"{method}, {data}: {total.both:.0f} bits with {setting}", flush=True)
         else:
             *total, setting = stored.loc[method, data]

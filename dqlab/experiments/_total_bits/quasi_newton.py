@@ -14,12 +14,12 @@ import numpy as np
 from ... import problems
 from ...streams import stream
 from .links import open_links
+from .workers import DIVERGED, MISSED, Total, Workers
 
 MEMORY = 30
 LOSS_BITS = 64  # a trial of the line search costs a worker's loss in float64, and the server's yes or no
 MOST_TRIALS = 5
 SHORTENING = 3  # a step that raises the loss is divided by this
-DIVERGED = 1e6  # a relative distance
 ROUNDING = 1e-15  # a relative rise of the loss that the line search ignores
 
 Pair = tuple[np.ndarray, np.ndarray]  # a step, and the change of the mean gradient that it caused
@@ -48,38 +48,35 @@ def find_step(gradient: np.ndarray, pairs: deque[Pair]) -> np.ndarray:
     return direction
 
 
-def run_lbfgs(
-    problem: problems.DecentralisedLogistic, tuning: Tuning, seed: int, target: float, most_bits: float
-) -> np.ndarray:
-    """Return a row for the start and for each step: the distance, and a worker's bits sent and received so far.
-
-    The run ends at the relative distance `target`, if it diverges, or after `most_bits` on a link in both directions together.
-    """
+def run_lbfgs(workers: Workers, tuning: Tuning, seed: int, most_bits: float) -> Total:
+    """The total until a proof first succeeds. The run gives up after `most_bits` per coordinate in both directions."""
     rng = stream(seed, "rotations")
-    uplinks = open_links(problem.nodes, problem.dim, tuning.cells, rng)
-    downlink = open_links(1, problem.dim, tuning.reply_cells, rng)
-    x = np.zeros(problem.dim)
+    uplinks = open_links(workers.count, workers.dim, tuning.cells, rng)
+    downlink = open_links(1, workers.dim, tuning.reply_cells, rng)
+    x = np.zeros(workers.dim)
     step = np.zeros_like(x)
-    known = np.zeros((problem.nodes, x.size))
+    known = np.zeros((workers.count, x.size))
     pairs: deque[Pair] = deque(maxlen=MEMORY)
-    loss = problems.value(problem, x)
+    loss = problems.value(workers.problem, x)
     trials = int(tuning.line_search)
-    rows = [(float(np.linalg.norm(problem.minimiser)), 0, 0)]
-    while target < rows[-1][0] / rows[0][0] < DIVERGED and rows[-1][1] + rows[-1][2] < most_bits:
-        gradients = np.array([problems.worker_gradient(problem, k, x) for k in range(problem.nodes)])
+    rounds = 0
+    while uplinks.bits + downlink.bits < most_bits * x.size and workers.measure_distance(x) < DIVERGED:
+        rounds += 1
+        gradients = workers.compute_gradients(x)
         changes = uplinks.transmit(gradients - known)
         known += changes
+        if workers.is_proved(x, known, gradients):
+            sent = uplinks.bits + LOSS_BITS * trials
+            return workers.add_proof(x, sent, downlink.bits + trials, max(rounds, trials), rounds)
         change = changes.mean(axis=0)
-        if step @ change > problem.mu / 2 * (step @ step):  # a flatter pair is an artefact of the code
+        if step @ change > workers.mu / 2 * (step @ step):  # a flatter pair is an artefact of the code
             pairs.append((step, change))
         step = downlink.transmit(tuning.damping * find_step(known.mean(axis=0), pairs)[None])[0]
         if tuning.line_search:
-            step, loss, tried = shorten_step(problem, x, step, loss)
+            step, loss, tried = shorten_step(workers.problem, x, step, loss)
             trials += tried
         x = x + step
-        distance = float(np.linalg.norm(x - problem.minimiser))
-        rows.append((distance, uplinks.bits + LOSS_BITS * trials, downlink.bits + trials))
-    return np.array(rows)
+    return MISSED
 
 
 def shorten_step(

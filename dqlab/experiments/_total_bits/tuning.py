@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import functools
-import itertools
 import math
 import warnings
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
+from scipy.fft import dct, idct
 
 from ... import algorithms, problems, quantizers
 from ..._support._console import as_command
 from ...algorithms._engine.entry_point import run
 from ...comparison import preprocessing
+from ...streams import stream
 from .._origins import record_origin
 from .measured_range import FLOAT_BITS, SHORT_BITS, run_differences
 
@@ -28,13 +29,16 @@ LABELS: dict[str, dict[str, object]] = {
     "wine": {"positive": 1.0},
     "diabetes": {"binarise": True},
 }
-DIGITS = {"positive": 3.0}  # images of the digit 3 against the others; only `growth` uses them
+DIGITS = {"positive": 3.0}  # images of the digit 3 against the others; only `proved` uses them
 SCALING = {"holdout": 0.25, "standardise": True, "scale_rows": True, "intercept": True}
 WORKERS = 4
 RIDGE = 0.003
 TARGET = 1e-6
 ROUNDS = 600
 EXPONENTS = range(-12, 13)  # the step sizes are 2 / (L + mu) times 2^(exponent / 4)
+RANDOM = "random "  # a table's name such as "random 32" stands for Gaussian rows with so many columns
+RANDOM_ROWS = 8192
+HALVED = "halved random rows"
 SEEDS = range(5)  # only DIANA is random
 
 
@@ -49,7 +53,6 @@ class Case(NamedTuple):
     data: str
     workers: int = WORKERS
     ridge: float = RIDGE
-    degree: int = 1
 
 
 class Total(NamedTuple):
@@ -70,25 +73,39 @@ SETTINGS = {
 }
 
 
+def draw_table(dim: int) -> tuple[np.ndarray, np.ndarray]:
+    """Gaussian rows with variances from 1 down to 0.1 along axes that mix all columns, and labels from a logistic model."""
+    rng = stream(0, "random rows", dim)
+    X = idct(rng.standard_normal((RANDOM_ROWS, dim)) * np.sqrt(np.geomspace(1, 0.1, dim)), norm="ortho")
+    margins = X @ rng.standard_normal(dim)
+    return X, np.where(margins / margins.std() + rng.logistic(size=RANDOM_ROWS) > 0, 1.0, -1.0)
+
+
+def halve_table(X: np.ndarray, y: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Each worker's rows lose half of the axes, and each axis stays with half of the workers."""
+    order = np.argsort(y, kind="stable")  # as the rows are dealt
+    owners = np.arange(len(y)) * WORKERS // len(y)
+    is_kept = (np.arange(X.shape[1]) + owners[:, None]) % WORKERS < WORKERS // 2
+    return idct(dct(X[order], norm="ortho") * is_kept, norm="ortho"), y[order]
+
+
 @functools.cache
-def load_table(data: str, degree: int = 1) -> tuple[np.ndarray, np.ndarray]:
-    """Return the rows and their labels. A higher `degree` adds all products of up to that many columns."""
+def load_table(data: str) -> tuple[np.ndarray, np.ndarray]:
+    """Return the rows and their labels."""
+    if data == HALVED:
+        return halve_table(*draw_table(32))
+    if data.startswith(RANDOM):
+        return draw_table(int(data.removeprefix(RANDOM)))
     train, _ = preprocessing.load_rows({"data": data, **LABELS.get(data, DIGITS), **SCALING})
-    if degree == 1:
-        return train.X, train.y
-    # The intercept's column is a factor too, which gives the products of fewer columns.
-    factors = list(itertools.combinations_with_replacement(range(train.X.shape[1]), degree))
-    products = train.X[:, factors].prod(axis=2)
-    lengths = np.linalg.norm(train.X, axis=1) / np.linalg.norm(products, axis=1)  # each row keeps its length
-    return products * lengths[:, None], train.y
+    return train.X, train.y
 
 
 @functools.cache
 def build_problem(
-    data: str, workers: int = WORKERS, ridge: float = RIDGE, degree: int = 1
+    data: str, workers: int = WORKERS, ridge: float = RIDGE
 ) -> tuple[problems.DecentralisedLogistic, float]:
     """Return the workers' problem, and 2 / (L + mu) for the constants of their mean loss."""
-    X, y = load_table(data, degree)
+    X, y = load_table(data)
     whole = problems.Logistic.from_data(X, y, ridge)
     problem = problems.DecentralisedLogistic.from_data(X, y, workers, ridge, deal="label")
     return problem, 2 / (whole.L + whole.mu)

@@ -10,8 +10,9 @@ as printed:
   - {set: {local_steps: 6}, prints: "78 rounds, 468 gradients"}
   - {set: {local_steps: 5}, prints: "82 rounds, 410 gradients"}
   - {set: {local_steps: 2}, prints: "120 rounds, 240 gradients"}
-  - {set: {local_steps: 1}, prints: "not arrived: the distance is 1e-05"}
+  - {set: {local_steps: 1}, prints: "not arrived: still above the target, at about 1e-05"}
+  - {set: {rho: 12.5}, prints: "not arrived: still above the target, at about 1e-06"}
 edit: ["anchor = 2 * x - s", "anchor = x"]
 after the edit:
-  - {set: {p: 1}, prints: "not arrived: the distance is 0.2"}
-  - {set: {p: 1, rho: 50}, prints: "not arrived: the distance is 0.05"}
+  - {set: {p: 1}, prints: "not arrived: still above the target, at about 0.2"}
+  - {set: {p: 1, rho: 50}, prints: "not arrived: still above the target, at about 0.05"}
