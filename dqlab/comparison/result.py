@@ -284,7 +284,7 @@ class Comparison:
         """The run of one entry in one trial, whose ``model`` is what that trial has trained.
 
         A comparison stores only curves, so the trial runs again, with its tuned values and its random draws. The run
-        records what the comparison has recorded.
+        has its loss and the comparison's metrics, at the steps that the comparison has recorded.
 
         Parameters
         ----------

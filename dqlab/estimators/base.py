@@ -163,7 +163,10 @@ class Estimator(BaseEstimator):
         return other
 
     def as_metric(self, X: ArrayLike, y: ArrayLike) -> Score:
-        """`score` on these rows as a function of the weights of `problem_`, for `dqlab.compare` and `dqlab.run`."""
+        """`score` on these rows as a function of the weights of `problem_`, for `dqlab.compare` and `dqlab.run`.
+
+        A comparison never tunes by it. To tune on validation rows, give it ``lambda x: metric(x)`` as its first metric.
+        """
         self.score(X, y)  # it refuses what the metric could not use
         X = validate_data(self, X, reset=False, copy=True, **ARRAYS)
         return Score(X, np.array(y).ravel(), getattr(self, "classes_", None), Scaling(*self._scaling))
@@ -200,6 +203,11 @@ class Score(NamedTuple):
     y: np.ndarray
     classes: np.ndarray | None
     scaling: Scaling
+    is_held_out = True  # type: ignore[misc]  # so `dqlab.compare` ranks by it, but does not tune by it
+
+    @property
+    def metric_name(self) -> str:
+        return "R2" if self.classes is None else "accuracy"
 
     def __call__(self, x: np.ndarray) -> float:
         coefficients, intercepts = self.scaling.restore(x)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
-from dqlab.figures._style import DASHES, FOREGROUND, LINES, THEORY_LINE, Line, line, style
+from dqlab.figures._style import _SPARE, DASHES, FOREGROUND, LINES, THEORY_LINE, Line, line, style
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
@@ -196,6 +196,7 @@ def rate_curve(
             keywords = looks[name].keywords(max(1, rate.size // 24))
             if name in (theory or {}):
                 keywords["linestyle"] = "none"  # points are measured, the line through them is theory
+                taken |= {spare for spare in _SPARE if spare.color == looks[name].color}  # the colour names the theory
             drawn.append((name, axes.plot(rate, rows[0], label=name, zorder=4, **keywords)[0]))
         for name, curve in (theory or {}).items():
             if callable(curve):

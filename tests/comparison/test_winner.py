@@ -183,7 +183,7 @@ def test_a_run_that_its_steps_ended_is_given_its_real_cost_and_is_not_called_wor
         assert table.index.tolist() == ["exact", "top-1"]  # only exact has reached the accuracy
         assert np.isnan(table.wins["top-1"]) and table.wins["exact"] == 0
         ranked, undecided = result.words().split(" Not ranked")
-        assert "top-1" not in ranked and f"after only {spent} bits" in undecided
+        assert "top-1" not in ranked and f"after only {spent} uplink bits of all workers" in undecided
 
 
 def test_of_two_runs_that_missed_the_one_that_was_ahead_at_its_end_stands_first(frugal):

@@ -58,7 +58,7 @@ def test_the_guide_to_a_papers_table_prints_what_it_shows_and_its_script_repeats
 def test_the_guide_to_the_estimators_prints_what_it_shows(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     guide = (ROOT / "book" / "manual" / "estimators.md").read_text(encoding="utf8")
-    assert run_examples(guide, {"__name__": "example"}) == 3
+    assert run_examples(guide, {"__name__": "example"}) == 2
     assert (tmp_path / "accuracy-against-bits.png").is_file()
 
 

@@ -23,7 +23,7 @@ def repeat_trial(entry: Entry, parameters: Mapping[str, Any], seed: int, trial: 
     given = {"metric": None, "minima": None} | {name: given[name] for name in given.keys() - {"accuracy", "stay"}}
     stream = TrialStream(seed, trial["trial"])
     with imitate_cell(stream, entry, *given.values()):
-        outcome = run_entry(stream, entry, **given)
+        outcome = run_entry(stream, entry, **given, wants_loss=True)
 
     title = f"trial {trial['trial']} of {trial['method']!r}"
     pairs = [(outcome.cost, trial["cost"]), (outcome.history, trial["left"] * trial["scale"])]

@@ -95,6 +95,7 @@ def run_entry(
     downlink_weight: float | None = None,
     others: Others = (),
     starters: tuple[Entry, ...] = (),
+    wants_loss: bool = False,
 ) -> Outcome:
     """Run an entry in the trial `stream`; the `starters` stand for all starts, if the entries do not share one."""
     drawn = draw_problem(problem, stream)
@@ -108,7 +109,8 @@ def run_entry(
 
     solution = minima.find(drawn, stream) if minima else None
     minimum, minimiser = solution or (None, None)
-    needs_loss = (is_undirected(chosen) and value.has(drawn)) or minimiser is not None  # which may refute them
+    wants_loss = (wants_loss or is_undirected(chosen)) and value.has(drawn)
+    needs_loss = wants_loss or minimiser is not None  # which may refute a direction or a minimiser
     replaced: dict[str, MetricLike] = {}
     if minimiser is not None:  # a run does not know the penalised one
         replaced["distance"] = lambda x: np.linalg.norm(x - minimiser)

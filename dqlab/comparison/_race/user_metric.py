@@ -93,8 +93,8 @@ def name_metrics(given: MetricLike | SeveralMetrics | None) -> dict[str, MetricL
     if isinstance(given, Mapping):
         pairs = list(given.items())
     else:
-        listed = [given] if isinstance(given, str) or not isinstance(given, Sequence) else given
-        pairs = [(getattr(one, "__name__", "metric").replace("<lambda>", "metric"), one) for one in listed]
+        listed = [given] if isinstance(given, str) or callable(given) or not isinstance(given, Sequence) else given
+        pairs = [(read_name(one), one) for one in listed]
     if not pairs:
         raise _checks.refuse("metric", "expected at least one, got none")
     named = {}
@@ -109,6 +109,12 @@ def name_metrics(given: MetricLike | SeveralMetrics | None) -> dict[str, MetricL
             )
         named[name] = one
     return named
+
+
+def read_name(metric: object) -> str:
+    """The name of a function. An estimator's score is a tuple, which cannot have a ``__name__``."""
+    name: str = getattr(metric, "metric_name", getattr(metric, "__name__", "metric"))
+    return name.replace("<lambda>", "metric")
 
 
 def build_metric(
