@@ -39,6 +39,20 @@ def add_up(vectors: np.ndarray) -> np.ndarray:
     return np.add.accumulate(vectors, axis=-1)[..., -1] + 0.0
 
 
+def inner_blocks(u: np.ndarray, v: np.ndarray) -> np.ndarray:
+    """The inner products along the last of three axes."""
+    out = np.empty(u.shape[:2])
+    fill_inner(u, v, out)
+    return out
+
+
+@jit
+def fill_inner(u: np.ndarray, v: np.ndarray, out: np.ndarray) -> None:
+    for k in range(out.shape[0]):
+        for b in range(out.shape[1]):
+            out[k, b] = inner(u[k, b], v[k, b])
+
+
 @jit
 def project(rows: np.ndarray, vector: np.ndarray, out: np.ndarray) -> None:
     """out = rows @ vector. Four sums run side by side, since each must wait for its own last addition."""
@@ -153,9 +167,10 @@ def find_duals(rows: np.ndarray, units: np.ndarray) -> np.ndarray:
     return table[:, size:] * units / lengths
 
 
-def grow(rate: np.ndarray) -> np.ndarray:
+def grow(rate: np.ndarray | float) -> np.ndarray:
     """A stand-in for exp(rate): it is positive, close to it near 0, and grow(-rate) is its reciprocal."""
-    return rate + np.sqrt(1 + rate * rate)
+    grown: np.ndarray = rate + np.sqrt(1 + rate * rate)
+    return grown
 
 
 def raise_to(base: float, exponent: int) -> float:
@@ -167,8 +182,11 @@ def raise_to(base: float, exponent: int) -> float:
 
 def find_median(values: np.ndarray) -> float:
     """The upper median of the positive values; 0 if there is none."""
-    kept = np.sort(values[values > 0])
-    return float(kept[kept.size // 2]) if kept.size else 0.0
+    kept = values[values > 0]
+    if not kept.size:
+        return 0.0
+    kept.partition(kept.size // 2)
+    return float(kept[kept.size // 2])
 
 
 def draw_uniforms(key: int, first: int, count: int) -> np.ndarray:

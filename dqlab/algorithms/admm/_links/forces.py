@@ -7,7 +7,7 @@ from typing import NamedTuple
 import numpy as np
 
 from ...proximal_steps import shrink
-from .exact import add_gram, add_rows, add_up, inner, multiply, solve_in_place
+from .exact import add_gram, add_rows, inner, inner_blocks, multiply, solve_in_place
 from .lasso import solve_lasso
 from .learning import TINY, Gains, learn_blocks
 from .springs import Springs, apply_blocks, apply_transposed
@@ -36,8 +36,8 @@ def absorb_corrections(
     paced = Gains(pace * gains.shape, pace * gains.size, pace * gains.alone)
     offsets = ties.offsets[links]
     travels = ties.travels[links]
-    own = add_up(offsets * offsets)
-    stiffening = pace * BALANCE * own / (own + LEASH * add_up(travels * travels) + TINY)
+    own = inner_blocks(offsets, offsets)
+    stiffening = pace * BALANCE * own / (own + LEASH * inner_blocks(travels, travels) + TINY)
     stiffening[complaints] = COMPLAINT_RATE
     moves = travels - offsets
     moves[complaints] = 0.0

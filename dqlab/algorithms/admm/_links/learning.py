@@ -12,7 +12,7 @@ import numpy as np
 
 from ...._jit import buffers
 from ...._jit._generic import jit
-from .exact import add_up, combine, grow
+from .exact import add_up, combine, grow, inner_blocks
 from .springs import Springs
 
 TINY = 1e-300
@@ -68,8 +68,8 @@ def choose_factors(
 ) -> np.ndarray:
     """What each coordinate of W is multiplied by."""
     width = moves.shape[-1]
-    energy = add_up(moves * moves) + add_up(corrections * corrections) + TINY
-    echo = 2 * add_up(moves * corrections) / energy  # from -1 to 1
+    energy = inner_blocks(moves, moves) + inner_blocks(corrections, corrections) + TINY
+    echo = 2 * inner_blocks(moves, corrections) / energy  # from -1 to 1
     echoes = moves * corrections / (moves * moves + corrections * corrections + energy[..., None] / width)
     common = stiffening - gains.size * echo + gains.alone * add_up(echoes) / width
     least = np.where(may_soften, -np.inf, 0.0)
@@ -83,18 +83,18 @@ def choose_stretches(
 
     Return the two stretches that do so, and the corrections q after them.
     """
-    first = np.sqrt(add_up(corrections * corrections))
-    second = np.sqrt(add_up(moves * moves))
+    first = np.sqrt(inner_blocks(corrections, corrections))
+    second = np.sqrt(inner_blocks(moves, moves))
     balance = 1 / (first / second + second / first)
     q = corrections / first[..., None]
     m = moves / second[..., None]
     has_both = (first > 0) & (second > 0)
     stretches = []
     for half, directions, is_allowed in (0.5, q - m, has_both), (-0.5, q + m, has_both & may_soften):
-        squared = add_up(directions * directions)
+        squared = inner_blocks(directions, directions)
         factor = grow(half * gain * balance * squared)
         stretch = Stretch(is_allowed & (squared > 0), directions, (factor - 1) / squared, (1 / factor - 1) / squared)
-        shift = stretch.of_duals * add_up(directions * corrections)
+        shift = stretch.of_duals * inner_blocks(directions, corrections)
         corrections = np.where(stretch.is_wanted[..., None], corrections + shift[..., None] * directions, corrections)
         stretches.append(stretch)
     return stretches, corrections

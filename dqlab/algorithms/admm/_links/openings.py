@@ -96,21 +96,18 @@ def write_curvatures(curvatures: np.ndarray, is_single: bool) -> np.ndarray:
     A complaint before them says that the gradients have single precision.
     """
     median = find_median(curvatures)
-    middle = round_exponent(median) if median > 0 else 0
-    symbols = [COMPLAINT, middle] if is_single else [middle]
-    for curvature in curvatures.tolist():
-        level = COMPLAINT if curvature == LINEAR else NOTHING
-        if curvature > 0:
-            octaves = round_exponent(curvature) - middle
-            level = 0 if abs(octaves) < OCTAVES else (octaves + OCTAVES // 2) // OCTAVES
-        symbols.append(level)
-    return to_bits("".join(map(spell_symbol, symbols)))
+    middle = int(round_exponents(median)) if median > 0 else 0
+    octaves = round_exponents(curvatures) - middle
+    levels = np.where(np.abs(octaves) < OCTAVES, 0, (octaves + OCTAVES // 2) // OCTAVES)
+    levels = np.where(curvatures > 0, levels, np.where(curvatures == LINEAR, COMPLAINT, NOTHING))
+    head = [COMPLAINT, middle] if is_single else [middle]
+    return to_bits("".join(map(spell_symbol, head + levels.tolist())))
 
 
-def round_exponent(value: float) -> int:
+def round_exponents(values: np.ndarray | float) -> np.ndarray:
     limit = MOST_OCTAVES - OCTAVES
-    exponent = math.frexp(min(value, 1e300) * math.sqrt(2.0))[1] - 1
-    return min(max(exponent, -limit), limit)
+    exponents: np.ndarray = np.frexp(np.minimum(values, 1e300) * math.sqrt(2.0))[1] - 1
+    return exponents.clip(-limit, limit)
 
 
 def read_curvatures(bits: np.ndarray, curvatures: np.ndarray) -> tuple[int, bool]:
@@ -120,13 +117,14 @@ def read_curvatures(bits: np.ndarray, curvatures: np.ndarray) -> tuple[int, bool
     is_single = middle == COMPLAINT
     if is_single:
         middle, at = parse_symbol(text, at)
-    for i in range(curvatures.size):
-        level, at = parse_symbol(text, at)
-        is_curved = level != NOTHING and level != COMPLAINT
-        exponent = middle + OCTAVES * level if is_curved else middle
-        if max(abs(middle), abs(exponent)) > MOST_OCTAVES:
-            raise ValueError("a curvature in it is out of range")
-        curvatures[i] = math.ldexp(1.0, exponent) if is_curved else LINEAR * (level == COMPLAINT)
+    levels = np.empty(curvatures.size, np.int64)
+    for i in range(levels.size):
+        levels[i], at = parse_symbol(text, at)
+    is_curved = (levels != NOTHING) & (levels != COMPLAINT)
+    exponents = middle + OCTAVES * levels * is_curved
+    if max(abs(middle), np.abs(exponents).max()) > MOST_OCTAVES:
+        raise ValueError("a curvature in it is out of range")
+    curvatures[:] = np.where(is_curved, np.ldexp(1.0, exponents), LINEAR * (levels == COMPLAINT))
     return at, is_single
 
 

@@ -14,7 +14,8 @@ import numpy as np
 
 from ...._jit import buffers
 from ...._jit._generic import jit
-from .exact import combine, draw_uniforms, grow, raise_to
+from ....streams.counters import uniform
+from .exact import combine, grow, raise_to
 from .symbols import COMPLAINT, NOTHING, parse_number, parse_symbol, spell_number, spell_symbol, to_bits, to_text
 
 SMALLEST = 1e-140  # of a scale, and its reciprocal is the largest: squares must stay finite
@@ -30,27 +31,34 @@ class Code(NamedTuple):
     shrinkage: float  # the expected ratio of a scale to the one before
 
 
-def draw_flips(code: Code, key: int, first: int) -> np.ndarray:
-    """The signs of every candidate in the pass that begins with sign number `first`."""
-    flips = np.empty((1 << code.index_bits, code.rotation.shape[1]))
-    for i in range(0, flips.shape[1], FLIPS_PER_DRAW):
-        words = (draw_uniforms(key, (first + i) << 8, len(flips)) * 2.0**FLIPS_PER_DRAW).astype("<u8")
-        part = flips[:, i : i + FLIPS_PER_DRAW]
-        part[:] = np.unpackbits(words[:, None].view(np.uint8), axis=1, count=part.shape[1], bitorder="little")
-    return 1 - 2 * flips
+@jit
+def draw_flips(key: int, first: int, index: int, flips: np.ndarray) -> None:
+    """The signs of candidate `index` in the pass that begins with sign number `first`."""
+    word = 0
+    for i in range(flips.size):
+        if i % FLIPS_PER_DRAW == 0:
+            word = int(uniform(key, (first + i) << 8 | index) * 2.0**FLIPS_PER_DRAW)
+        flips[i] = 1.0 - 2 * (word & 1)
+        word >>= 1
+
+
+@jit
+def draw_candidates(key: int, first: int, flips: np.ndarray) -> None:
+    for index in range(len(flips)):
+        draw_flips(key, first, index, flips[index])
 
 
 def choose_rows(code: Code, key: int, first: int) -> np.ndarray:
     """The rows whose signs a pass sends. They begin at random, since a few fixed rows would neglect some coordinates."""
     width = code.rotation.shape[1]
-    begin = int(draw_uniforms(key, 1 << 61 | first, 1)[0] * width)
+    begin = int(uniform(key, 1 << 61 | first) * width)
     return code.rotation[begin : begin + min(code.signs - first, width)]
 
 
-def guess_scales(code: Code, key: int, last: np.ndarray) -> list[float]:
-    """The scales that take one bit. Their grid is shifted at random, so that no length is always rounded badly."""
+def guess_scale(code: Code, key: int, last: float, block: int) -> float:
+    """The scale that takes one bit. Its grid is shifted at random, so that no length is always rounded badly."""
     half = math.sqrt(code.grid)
-    return (last * code.shrinkage * grow((draw_uniforms(key, 1 << 62, last.size) - 0.5) * (half - 1 / half))).tolist()
+    return last * code.shrinkage * float(grow((uniform(key, 1 << 62 | block) - 0.5) * (half - 1 / half)))
 
 
 @jit
@@ -72,6 +80,18 @@ def rotate_best(columns: np.ndarray, flips: np.ndarray, u: np.ndarray, rotated: 
     return best, largest / rotated.shape[1]
 
 
+@jit
+def add_signs(rows: np.ndarray, bits: np.ndarray, flips: np.ndarray, scale: float, total: np.ndarray) -> None:
+    """Add the vector that the first bits stand for."""
+    signs = buffers.empty(len(rows))
+    for j in range(signs.size):
+        signs[j] = 2.0 * bits[j] - 1
+    part = buffers.empty(total.size)
+    combine(signs, rows, part)
+    for i in range(total.size):
+        total[i] += scale * flips[i] * part[i]
+
+
 def find_level(ratio: float, grid: float) -> int:
     """The logarithm to the base `grid`, rounded down."""
     level = 0
@@ -90,19 +110,20 @@ def write_correction(code: Code, key: int, last: np.ndarray, correction: np.ndar
     message = spell_symbol(COMPLAINT) if complains else ""
     scales = last.copy()
     rest = correction.copy()
+    flips = np.empty((1 << code.index_bits, width))
     for first in range(0, code.signs, width):
         columns = choose_rows(code, key, first).T.copy()
-        flips = draw_flips(code, key, first)
+        draw_candidates(key, first, flips)
         rotated = np.empty((len(flips), columns.shape[1]))
         begin = len(message)
-        for b, guess in enumerate(guess_scales(code, key, scales)):
+        for b, scale in enumerate(scales.tolist()):
             best, size = rotate_best(columns, flips, rest[b], rotated)
             if not size > code.grid * SMALLEST:
                 message += spell_symbol(NOTHING)
                 continue
-            ratio = min(size, 1 / SMALLEST / code.grid) / guess
+            ratio = min(size, 1 / SMALLEST / code.grid) / guess_scale(code, key, scale, b)
             level = find_level(ratio * code.rounding, code.grid)
-            message += spell_symbol(level) + spell_number(best, code.index_bits) + to_text(rotated[best])
+            message += spell_symbol(level) + spell_number(best, code.index_bits) + to_text(rotated[best] > 0)
         if first + width < code.signs:
             read_pass(code, key, first, message, begin, scales, -1.0, rest)
     return to_bits(message)
@@ -113,22 +134,21 @@ def read_pass(
 ) -> int:
     """Add a multiple of one decoded pass to `total`, update the scales, and return the next position."""
     rows = choose_rows(code, key, first)
-    flips = draw_flips(code, key, first)
-    signs = 2.0 * to_bits(text) - 1
-    part = np.empty(total.shape[1])
-    for b, guess in enumerate(guess_scales(code, key, scales)):
+    bits = to_bits(text)
+    flips = np.empty(total.shape[1])
+    for b, last in enumerate(scales.tolist()):
         level, at = parse_symbol(text, at)
         if level == NOTHING:
             continue
-        scale = 0.0 if level == COMPLAINT else guess * raise_to(code.grid, level)
+        scale = 0.0 if level == COMPLAINT else guess_scale(code, key, last, b) * raise_to(code.grid, level)
         if not SMALLEST <= scale <= 1 / SMALLEST:
             raise ValueError("a scale in it is out of range")
         index, at = parse_number(code.index_bits, text, at)
         if at + len(rows) > len(text):
             raise ValueError("it is too short")
-        combine(signs[at : at + len(rows)], rows, part)
+        draw_flips(key, first, index, flips)
+        add_signs(rows, bits[at:], flips, factor * scale, total[b])
         at += len(rows)
-        total[b] += factor * scale * flips[index] * part
         scales[b] = scale
     return at
 

@@ -17,14 +17,17 @@ MOST_ZEROS = 12  # of a symbol, which suffice for every ratio of two float64
 LONGEST_SYMBOL = 2 * MOST_ZEROS + 1  # bits of a symbol
 MOST_BITS = 58  # of an entry of a list
 LARGEST = 2.0 ** (MOST_BITS - 2)
+TO_BITS = bytes.maketrans(b"01", b"\0\1")
+TO_DIGITS = bytes.maketrans(b"\0\1", b"01")
 
 
 def to_bits(text: str) -> np.ndarray:
-    return np.frombuffer(text.encode(), np.uint8) - ord("0")
+    return np.frombuffer(bytearray(text, "ascii").translate(TO_BITS), np.uint8)
 
 
 def to_text(bits: np.ndarray) -> str:
-    return ((bits > 0).view(np.uint8) + ord("0")).tobytes().decode()
+    """The entries take one byte each."""
+    return bits.tobytes().translate(TO_DIGITS).decode()
 
 
 def spell_number(number: int, width: int) -> str:
@@ -62,6 +65,8 @@ def spell_symbol(symbol: int) -> str:
 
 
 def parse_symbol(text: str, at: int) -> tuple[int, int]:
+    if text.startswith("1", at):  # by far the most common
+        return SHORT_SYMBOLS[0], at + 1
     code, at = parse_gamma(MOST_ZEROS, text, at)
     if code <= len(SHORT_SYMBOLS):
         return SHORT_SYMBOLS[code - 1], at

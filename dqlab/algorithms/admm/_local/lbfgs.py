@@ -10,13 +10,13 @@ With a problem in plain Python, only the loops over coordinates are compiled: Py
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import numpy as np
 
 from ...._jit import buffers
 from ...._jit._arrays import add_scaled, copy_scaled, copy_to
-from ...._jit._generic import Verb, generic, jit
+from ...._jit._generic import Verb, jit
 
 MOST_PAIRS = 10  # per worker; every round converts each of them to the spring's coordinates
 LEAST_PAIRS = 2
@@ -69,12 +69,19 @@ class Search(NamedTuple):
     curvatures: np.ndarray  # the inner product of each pair
 
 
+class SourceInPython(Verb):
+    """A verb with one kernel for all classes, so that a call from Python has nothing to look up."""
+
+    def __call__(self, *arguments: object) -> Any:
+        return self._stub(*arguments)
+
+
 def for_any_problem(function: Callable[..., object]) -> Verb:
     """Decorator: compile a function with its problem, or interpret it with a problem in plain Python.
 
     ``jit(inner=True)`` does the same, but at each call from Python numba first inspects the problem, for 200 microseconds.
     """
-    verb = generic(function, inner=True)
+    verb = SourceInPython(function, inner=True)
     verb.register(object)(function)
     return verb
 
@@ -123,7 +130,7 @@ def multiply_blocks(blocks: np.ndarray, diagonal: np.ndarray, vector: np.ndarray
             out[b * width + j] = total
 
 
-@jit(inner=True)
+@for_any_problem
 def convert_pairs(blocks: np.ndarray, diagonal: np.ndarray, pairs: np.ndarray, side: int, out: np.ndarray) -> None:
     """`multiply_blocks` for one side of all pairs. BLAS takes a third of the time of one call for each."""
     if blocks.size == 0 or len(pairs) == 0:

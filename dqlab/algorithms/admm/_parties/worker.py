@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import functools
 import inspect
-from contextlib import nullcontext
 from typing import Any
 
 import numpy as np
 
-from ...._jit import mixed
 from ...._jit._generic import Verb, jit
+from ...._jit.mixed import keep_library_compiled
 from ....protocols import Problem
 from ..._engine.invoke import call_box
 from ..._engine.run import is_compiled
@@ -59,13 +58,20 @@ class Worker:
 
     def call(self, function: Verb, *arguments: object) -> Any:
         """``function(problem, loss, memory, *arguments)``, compiled if the problem is."""
-        with nullcontext() if self.is_compiled or mixed.current.get() else mixed.keep_library_compiled():
-            kernel = FROM_PYTHON[function]
-            return call_box(kernel, self.is_compiled, self.problem, self.loss, self.memory, *arguments, name="ADMM")
+        if not self.is_compiled:
+            return function(self.problem, self.loss, self.memory, *arguments)
+        return call_box(FROM_PYTHON[function], True, self.problem, self.loss, self.memory, *arguments, name="ADMM")
 
     @np.errstate(all="ignore")  # trial points may overflow the loss, and are then rejected
     def write_message(self) -> np.ndarray:
         """This round's bits, one in each entry."""
+        if self.is_compiled:
+            return self.compose_message()
+        with keep_library_compiled():  # once per message, since it takes longer than a small gradient
+            bits: np.ndarray = call_box(lambda problem: self.compose_message(), False, self.problem)
+        return bits
+
+    def compose_message(self) -> np.ndarray:
         if self.links.phase is Phase.CORRECTION:
             return self.correct()
         if self.links.phase is Phase.OPENING:
