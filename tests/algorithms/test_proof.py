@@ -1,11 +1,17 @@
 """`accuracy` and `tol`: ADMM ends as soon as they are proved, and no proof contradicts the truth."""
 
+import collections
+import warnings
+from fractions import Fraction
+
 import numpy as np
 import pytest
 from sklearn.datasets import load_breast_cancer
 
 import dqlab as dq
 from dqlab.algorithms import Peer, Server, admm_adaptive
+from tests.support.proofs import try_proof
+from tests.support.regressions import OFFSETS
 
 pytestmark = pytest.mark.filterwarnings("error")
 X, Y = load_breast_cancer(return_X_y=True)
@@ -103,6 +109,34 @@ def test_the_size_of_the_loss_fakes_no_proof(option, scale):
     with np.errstate(over="ignore"):
         run = admm_adaptive(build_squares([[1, 2, 3], [3, 0, -1]], scale), **{option: 1e-6})
     assert run.converged and np.linalg.norm(run.final - [2, 1, 1]) <= 1e-6 * np.sqrt(6)
+
+
+@pytest.mark.parametrize("first", [100, *(pytest.param(k, marks=pytest.mark.exhaustive) for k in (0, 50, 150, 200))])
+def test_no_proof_contradicts_the_truth_on_hard_regressions(first):
+    proved = collections.Counter()
+    for seed in range(first, first + 50):
+        traits, run, excess = try_proof(seed)
+        assert excess <= 1, (seed, traits)
+        proved.update("offset" if trait in OFFSETS else trait for trait in traits if run.proved)
+    assert proved["accuracy"] + proved["tol"] >= 12
+    assert all(proved[trait] for trait in ("accuracy", "tol", "float32", "offset", "l1", "raw")), proved
+
+
+@pytest.mark.parametrize("option", ["accuracy", "tol"])
+@pytest.mark.parametrize(("dtype", "start"), [(np.float32, 0.0), (np.float32, 2005.0), (np.float64, 1.7e9)])
+def test_a_gradient_that_rounds_to_0_is_no_proof(option, dtype, start):
+    """The minimiser is start + 1 / 3, which is no float, but the computed gradient vanishes at the nearest ones."""
+    b = dtype(3 * start + 1)
+    problem = dq.problems.from_functions(
+        lambda x: (3 * x.astype(dtype) - b)[0] ** 2 / 6, lambda x: 3 * x.astype(dtype) - b, 1, mu=3.0
+    )
+    proved = []
+    for target in 10.0 ** -np.arange(2, 10):
+        with warnings.catch_warnings(action="ignore", category=UserWarning):  # the audit may blame rounding
+            run = admm_adaptive(problem, x0=np.array([start]), **{option: target})
+        assert not run.proved or abs(3 * Fraction(run.final[0]) - int(b)) <= target
+        proved.append(run.proved)
+    assert proved[0] and not proved[-1]
 
 
 def test_options_that_cannot_be_honoured_are_refused():
