@@ -131,8 +131,9 @@ def multiply_blocks(blocks: np.ndarray, diagonal: np.ndarray, vector: np.ndarray
 
 
 @for_any_problem
-def convert_pairs(blocks: np.ndarray, diagonal: np.ndarray, pairs: np.ndarray, side: int, out: np.ndarray) -> None:
+def convert_pairs(memory: Memory, blocks: np.ndarray, diagonal: np.ndarray, side: int, out: np.ndarray) -> None:
     """`multiply_blocks` for one side of all pairs. BLAS takes a third of the time of one call for each."""
+    pairs = memory.pairs[: memory.tally[0]["pairs"]]
     if blocks.size == 0 or len(pairs) == 0:
         for j in range(len(pairs)):
             multiply_blocks(blocks, diagonal, pairs[j, side], out[j, side])
@@ -195,10 +196,9 @@ def begin_search(memory: Memory, local: LocalProblem) -> Search:
     multiply_blocks(local.duals, local.roots, memory.point - local.centre, search.stretch)
     multiply_blocks(local.axes, inverse_roots, memory.gradient - local.force, search.residual)
     add_scaled(1.0, search.stretch, search.residual)
-    count = min(memory.tally[0]["pairs"], len(memory.pairs))
-    convert_pairs(local.duals, local.roots, memory.pairs[:count], 0, search.pairs)
-    convert_pairs(local.axes, inverse_roots, memory.pairs[:count], 1, search.pairs)
-    for j in range(count):
+    convert_pairs(memory, local.duals, local.roots, 0, search.pairs)
+    convert_pairs(memory, local.axes, inverse_roots, 1, search.pairs)
+    for j in range(min(memory.tally[0]["pairs"], len(memory.pairs))):
         add_scaled(1.0, search.pairs[j, 0], search.pairs[j, 1])
         search.curvatures[j] = dot(search.pairs[j, 0], search.pairs[j, 1])
     return search
