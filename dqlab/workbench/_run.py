@@ -80,6 +80,7 @@ def render_result(compared: Comparison, settings: Settings) -> str:
     heading = html.escape(f"{problem}; {describe_budget(compared, settings)}; {trials}")
     chart = compared._build_chart()._replace(looks=LOOKS)
     picture = frame(chart.draw_for_book, compared.words(), {})
-    errors = compared.table().drop(columns=[*TRAFFIC, "warning", "identical"], errors="ignore").rename(columns=HEADINGS)
+    hidden = [*TRAFFIC, "warning", "identical", f"{compared.metric}_low", f"{compared.metric}_high"]
+    errors = compared.table().drop(columns=hidden, errors="ignore").rename(columns=HEADINGS)
     numbers = table(errors.reset_index(), "Relative error, with 95 % confidence intervals", digits=2)
     return f"<p><b>{heading}</b></p>{picture.html}{numbers.html}"
