@@ -85,6 +85,11 @@ def test_tol_ends_a_run_at_the_first_model_that_meets_it_and_costs_nothing(name,
     assert Run.open(stopped.save(tmp_path / "run")).converged is True
 
 
+def test_one_bit_admm_proves_its_tol_itself():
+    finished = run("admm_adaptive", True, tol=1e-4)
+    assert finished.proved and measure_slope(finished.model, True) <= 1e-4 * measure_slope(np.zeros(4), True)
+
+
 RING = {"graph": dq.networks.ring(3), "speeds": SPEEDS, "work": dq.clock.Deadline(1.0)}
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import ArrayLike
 
 from ...problems._parts.minimiser import read_minimiser
 from ...protocols import Problem
@@ -18,7 +17,7 @@ GAP_LEFT = 0.2  # of the initial gap, or of the last loss if that is less
 REMEDY = "give more steps, or standardise the columns if the problem comes from a table"
 
 
-def find_shortfall(finished: Result, problem: Problem, x0: ArrayLike | None) -> Finding | None:
+def find_shortfall(finished: Result, problem: Problem, x0: object) -> Finding | None:
     """The finding for a run that has missed its ``tol``, or has ended far from a known minimum."""
     opening = f"steps: after the default of {finished.steps:,} steps"
     if finished.converged is not None:
@@ -27,7 +26,7 @@ def find_shortfall(finished: Result, problem: Problem, x0: ArrayLike | None) -> 
     model = finished.model
     if minimiser.shape != model.shape:
         return None
-    start = np.zeros(model.size) if x0 is None else np.reshape(x0, (-1, model.size)).mean(axis=0)
+    start = np.zeros(model.size) if x0 is None else np.asarray(x0, float).reshape(-1, model.size).mean(axis=0)
     if np.linalg.norm(model - minimiser) <= DISTANCE_LEFT * np.linalg.norm(start - minimiser):
         return None
     first, least, last = probe_losses(problem, [start, minimiser], model)

@@ -61,7 +61,7 @@ REGRESSIONS = ("LeastSquares", "Logistic")  # these take an l1 penalty, and a co
 NAMED = ("ranges", "method")  # options that a function of dqlab.algorithms can stand for
 OF_RUNS = OF_CLASSES  # options of `dqlab.run` for a class with `dqlab.method`
 OF_ALL = {
-    plain(name): name for name in (MULTIPLIER, "bits", "graph", "exact_bits", "record", "steps")
+    plain(name): name for name in (MULTIPLIER, "bits", "graph", "exact_bits", "record", "steps", "tol")
 }  # options of every method
 COMPLETED = ("batch", "work", "mixing", "penalty")  # required by functions, and chosen by `dqlab.run`
 READING = preprocessing.READING
