@@ -138,7 +138,7 @@ def test_a_long_run_of_a_users_method_is_judged_rarely():
 
 def test_a_field_of_a_users_class_keeps_the_name_tol():
     method = define_method(lambda self, problem, t, state, wire: (state[0] + self.tol,), tol=1.0)
-    finished = dq.run(type(method), dq.problems.Logistic(X, Y), tol=0.5)
+    finished = dq.run(type(method), dq.problems.from_functions(np.sum, np.ones_like, 4), tol=0.5)
     assert finished.converged is None and finished.model.tolist() == [100.0] * 4
 
 
