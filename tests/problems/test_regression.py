@@ -228,7 +228,7 @@ def test_a_subclass_keeps_its_class_or_is_refused():
         ({"intercept": 1.5}, "intercept: expected True or False"),
         ({"workers": 0}, "workers: expected"),
         ({"workers": 104}, "workers: expected at most 103"),
-        ({"nodes": 4}, "did you mean 'workers'"),
+        ({"n_workers": 4}, "did you mean 'workers'"),
     ],
 )
 def test_a_wrong_option_is_named(cls, y, options, message):
