@@ -40,6 +40,7 @@ REMEDY = " Raise max_iter. If the noise of its messages holds the method back, g
 class Estimator(BaseEstimator):
     coef_: np.ndarray
     intercept_: Any
+    _scaling: tuple[Any, ...]
 
     def __init__(
         self, method: Any = "one-bit ADMM", *, bits: float | None = None, workers: int = 4, deal: str | None = None,
@@ -123,7 +124,9 @@ class Estimator(BaseEstimator):
         steps = _checks.integer(self.max_iter, "max_iter", 1)
         recorded = np.unique(np.geomspace(1, steps, RECORDS).round().astype(int)).tolist()
         given = {"bits": self.bits, "stepsize": self.stepsize}
-        options = {"record": ("loss", recorded)} | {name: one for name, one in given.items() if one is not None}
+        options: dict[str, Any] = {"record": ("loss", recorded)} | {
+            name: one for name, one in given.items() if one is not None
+        }
         findings: list[Finding] = []
         token = _checks.finding_handler.set(findings.append)  # they become the cause in scikit-learn's warning
         try:
@@ -173,7 +176,7 @@ class Estimator(BaseEstimator):
 
     def __copy__(self) -> Self:
         other = type(self).__new__(type(self))
-        vars(other).update(vars(self))
+        other.__dict__.update(vars(self))
         return other
 
     def __getstate__(self) -> dict[str, Any]:

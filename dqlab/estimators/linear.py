@@ -83,20 +83,29 @@ class Linear(Smooth, _Fields):
         """The mean of the workers' constants, which is what they can know without pooling their rows."""
         return float(self.worker_L.mean())
 
+    @functools.cached_property
+    def transposed(self) -> list[Matrix]:
+        """Transposing a sparse matrix takes as long as a product with a small one."""
+        return [A.T for A, _ in self.sites]
+
     def worker_value(self, k: int, x: Vector) -> float:
         A, targets = self.sites[k]
-        losses = FAMILIES[self.family].value(x.reshape(len(targets), -1) @ A.T, targets)
+        losses = FAMILIES[self.family].value(compute_scores(A, x), targets)
         return float(losses.sum() / self.mean_rows + (self.ridge * x) @ x / 2)
 
     def worker_gradient(self, k: int, x: Vector) -> Vector:
-        return self.sum_slopes(*self.sites[k], x) / self.mean_rows + self.ridge * x
+        A, targets = self.sites[k]
+        slopes = FAMILIES[self.family].slope(compute_scores(A, x), targets)
+        return (self.transposed[k] @ slopes.T).T.ravel() / self.mean_rows + self.ridge * x
 
     def sample_gradient(self, k: int, x: Vector, size: int, rng: np.random.Generator, out: Vector) -> None:
         A, targets = self.sites[k]
         rows = np.random.default_rng(key(rng)).integers(A.shape[0], size=size)
-        weight = A.shape[0] / self.mean_rows
-        out[:] = self.sum_slopes(A[rows], targets[:, rows], x) * weight / size + self.ridge * x if size else 0.0
+        batch = A[rows]
+        slopes = FAMILIES[self.family].slope(compute_scores(batch, x), targets[:, rows])
+        out[:] = np.ravel(slopes @ batch) * A.shape[0] / self.mean_rows / size + self.ridge * x if size else 0.0
 
-    def sum_slopes(self, A: Matrix, targets: np.ndarray, x: Vector) -> Vector:
-        slopes = FAMILIES[self.family].slope(x.reshape(len(targets), -1) @ A.T, targets)
-        return np.ravel(slopes @ A)
+
+def compute_scores(A: Matrix, x: Vector) -> np.ndarray:
+    """Shape (outputs, rows), in which sums over the outputs are fast."""
+    return np.ascontiguousarray((A @ x.reshape(-1, A.shape[1]).T).T)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -42,6 +43,20 @@ class Scaling(NamedTuple):
         return coefficients, self.level + intercepts - coefficients @ self.centres
 
 
+def pack_moments(rows: float, means: np.ndarray, deviations: np.ndarray) -> bytes:
+    """A bit per column says whether its two numbers follow, since a worker's sparse rows leave most columns empty."""
+    is_sent = (means != 0) | (deviations != 0)
+    return np.packbits(is_sent).tobytes() + np.r_[rows, means[is_sent], deviations[is_sent]].tobytes()
+
+
+def unpack_moments(message: bytes, columns: int) -> tuple[float, np.ndarray, np.ndarray]:
+    mask = np.frombuffer(message, np.uint8, math.ceil(columns / 8))
+    numbers = np.frombuffer(message, offset=mask.size)
+    moments = np.zeros((2, columns))
+    moments[:, np.unpackbits(mask, count=columns) == 1] = numbers[1:].reshape(2, -1)
+    return numbers[0], moments[0], moments[1]
+
+
 def write_moments(X: Matrix) -> bytes:
     """A worker's message: its number of rows, and the mean and the deviation of each column."""
     low, high = find_ranges(X)
@@ -52,24 +67,24 @@ def write_moments(X: Matrix) -> bytes:
         stored = np.bincount(X.indices, minlength=means.size)
         squares = np.bincount(X.indices, np.square(X.data - means[X.indices]), means.size)
         squares = squares + (X.shape[0] - stored) * means**2
-    return np.r_[X.shape[0], means, np.sqrt(squares / X.shape[0])].tobytes()
+    return pack_moments(X.shape[0], means, np.sqrt(squares / X.shape[0]))
 
 
-def pool_moments(messages: Sequence[bytes]) -> bytes:
+def pool_moments(messages: Sequence[bytes], columns: int) -> bytes:
     """The server's reply: the number of all rows, and their means and deviations."""
-    table = np.array([np.frombuffer(message) for message in messages])
-    fractions = table[:, 0] / table[:, 0].sum()
-    means, deviations = np.hsplit(table[:, 1:], 2)
+    rows, means, deviations = map(np.array, zip(*(unpack_moments(message, columns) for message in messages)))
+    fractions = rows / rows.sum()
     pooled = np.clip(fractions @ means, means.min(axis=0), means.max(axis=0))
     variances = fractions @ (deviations**2 + (means - pooled) ** 2)
-    return np.r_[table[:, 0].sum(), pooled, np.sqrt(variances)].tobytes()
+    return pack_moments(rows.sum(), pooled, np.sqrt(variances))
 
 
 def exchange_moments(tables: Sequence[Matrix]) -> tuple[np.ndarray, np.ndarray, int]:
     """The pooled means and deviations, and the bits of all messages."""
     messages = [write_moments(X) for X in tables]
-    reply = pool_moments(messages)
-    means, deviations = np.split(np.frombuffer(reply)[1:], 2)
+    columns = tables[0].shape[1]
+    reply = pool_moments(messages, columns)
+    _, means, deviations = unpack_moments(reply, columns)
     deviations = np.where(deviations > CONSTANT * np.abs(means), deviations, 0.0)
     return means, deviations, 8 * sum(map(len, [*messages, reply]))
 

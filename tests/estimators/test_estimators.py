@@ -100,9 +100,9 @@ def test_a_constant_column_gets_no_weight(cls, y):
 def test_the_bits_of_the_setup_are_those_of_its_messages(cls, y, monkeypatch):
     sent = []
     pool = scaling.pool_moments
-    monkeypatch.setattr(scaling, "pool_moments", lambda up: sent.extend([*up, pool(up)]) or sent[-1])
-    model = cls().fit(X, y, sites=SITES)
-    assert model.setup_bits_ == 8 * len(b"".join(sent)) == 64 * 4 * (9 + 3 * (cls is dq.Regressor))
+    monkeypatch.setattr(scaling, "pool_moments", lambda up, n: sent.extend([*up, pool(up, n)]) or sent[-1])
+    model = cls().fit(np.c_[X, np.zeros((120, 12))], y, sites=SITES)
+    assert model.setup_bits_ == 8 * len(b"".join(sent)) == 4 * (16 + 64 * 9 + (8 + 64 * 3) * (cls is dq.Regressor))
 
 
 def test_the_losses_are_those_of_the_older_classes():

@@ -64,7 +64,9 @@ def list_terms(
 ) -> Terms:
     call = origin and (origin.is_sum, origin.intercept)
     agreed = digest_options(x0, options, steps, origin is not None)
-    return Terms(*map(digest, (__version__, x0.size, call)), agreed, *map(digest, (has_server, columns, weights)))
+    return Terms._make(
+        [*map(digest, (__version__, x0.size, call)), agreed, *map(digest, (has_server, columns, weights))]
+    )
 
 
 def digest_options(x0: np.ndarray, options: Options, steps: int, is_pooled: bool) -> bytes:
