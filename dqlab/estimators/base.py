@@ -206,7 +206,11 @@ class Score(NamedTuple):
     y: np.ndarray
     classes: np.ndarray | None
     scaling: Scaling
-    is_held_out = True  # type: ignore[misc]  # so `dqlab.compare` ranks by it, but does not tune by it
+
+    @property
+    def is_held_out(self) -> bool:
+        """So `dqlab.compare` ranks by it, but does not tune by it."""
+        return True
 
     @property
     def metric_name(self) -> str:

@@ -26,7 +26,10 @@ class Accuracy(NamedTuple):
 
     X: np.ndarray | csr_matrix
     y: np.ndarray
-    is_held_out = True  # type: ignore[misc]
+
+    @property
+    def is_held_out(self) -> bool:
+        return True
 
     def __call__(self, x: Vector) -> float:
         return float(np.mean((self.X @ x > 0) == (self.y > 0)))

@@ -9,6 +9,7 @@ import numpy as np
 
 from ...algorithms import Run
 from ...algorithms._engine.entry_point import run
+from ...algorithms._engine.run import curvatures
 from ...algorithms._engine.traits import read_traits
 from ...algorithms.names import find_method
 from ...protocols import Problem, Quantizer
@@ -52,12 +53,13 @@ def read_methods(methods: Mapping[str, Any] | Sequence[Any] | None) -> tuple[Own
 def run_own(own: OwnMethod, problem: Problem, quantizer: Quantizer, x0: np.ndarray, ranges: np.ndarray) -> Run:
     """Run for as many steps as DQ-GD has `ranges`. A class gets them and DQ-GD's step size, unless it has its own."""
     defaults: dict[str, object] = {}
-    traits = read_traits(own.method)
-    if hasattr(own.method, "_fields"):
+    fields = getattr(own.method, "_fields", None)  # a function has none, and plans its own ranges
+    if fields is not None:
         defaults["ranges"] = ranges
-    if isinstance(own.method, type) and "stepsize" in own.method._fields:  # type: ignore[attr-defined]
-        if "stepsize" not in {**own.method._field_defaults, **traits.defaults}:  # type: ignore[attr-defined]
-            defaults["stepsize"] = 2 / (problem.L + problem.mu)  # type: ignore[attr-defined]
+    if isinstance(own.method, type) and "stepsize" in (fields or ()):
+        declared = {**getattr(own.method, "_field_defaults", {}), **read_traits(own.method).defaults}
+        if "stepsize" not in declared:
+            defaults["stepsize"] = 2 / sum(curvatures(problem))
     options: dict[str, Any] = {**defaults, **own.options}
     finished: Run = run(own.method, problem, quantizer, x0=x0, steps=ranges.size, record=(), **options)
     return finished
