@@ -22,10 +22,11 @@ document.addEventListener("DOMContentLoaded", () => {
   const MEMBER = /\.[A-Z]\w*\.\w+$/; // follows the name of a class
   const LIBRARY = /^(dq|dqlab)\./i;
   const OTHER_LIBRARY = /^(ax|jax|math|matplotlib|np|numpy|pandas|pd|plt|scipy|torch)\./;
-  const IN_REFERENCE = /^(?:the )?(?:api reference|reference|api) (?:for |of )?([\w.]+)$|^(?:the )?([\w.]+) (?:api reference|reference|api)$/i;
+  const REFERENCE = /^(api|reference|docs|documentation)$/i;
+  const KIND_OF_NAME = /^(class|function|method|module)$/;
   const EXACT_TERM = 100; // Sphinx's score for a query that equals an entry of the index
   const EXACT_NAME = 200;
-  const MAX_PARTIAL = 20; // pages that lack a word; almost every page has one word of a long question
+  const MAX_WEIGHED = 20; // pages; almost every page has one word of a long question
   const IN_TITLE = 3, IN_HEADING = 2; // what a word counts there, relative to one in the text
   const FIRST_IN_TITLE = 4; // the first word of a question often names the task
   // Each rule swaps British and American spelling. It may invent words, because only those in the index are used.
@@ -42,9 +43,10 @@ document.addEventListener("DOMContentLoaded", () => {
 
   const listNameStems = (title, page) => listStems(`${title} ${page.split("/").pop()}`.replace(/<[^>]*>|-/g, " "));
 
+  const isSmall = word => [QUESTION_WORDS, LINKING_WORDS, stopwords].some(words => words.includes(word));
+
   // "how do i grade?" becomes "grade". A query of small words alone stays as it is.
   function dropSmallWords(query) {
-    const isSmall = word => [QUESTION_WORDS, LINKING_WORDS, stopwords].some(words => words.includes(word));
     return query.replace(/\?$/, "").split(" ").filter(word => !isSmall(word)).join(" ") || query;
   }
 
@@ -85,13 +87,16 @@ document.addEventListener("DOMContentLoaded", () => {
     return listWordings(dropSmallWords(query)).flatMap(lookUp).map(result => rank(result, query));
   }
 
-  // The pages that have a word in any spelling, and those that have it in a heading.
+  // The pages that have a word in any spelling, those that have it in a heading, and those that newcomers call so.
   function locateWord(word) {
-    const { terms, titleterms } = Search._index;
-    const stems = listSpellings(word).map(spelling => new Stemmer().stemWord(spelling));
+    const { docnames, terms, titleterms } = Search._index;
+    const stem = spelling => new Stemmer().stemWord(spelling);
+    const stems = [...new Set([word, ...listSpellings(word)])].map(stem);
     const listPages = index => stems.flatMap(stem => (Object.hasOwn(index, stem) ? index[stem] : []));
     const headed = new Set(listPages(titleterms));
-    return { word, stems, headed, pages: new Set([...listPages(terms), ...headed]) };
+    const described = Object.keys(dqSearchWords).filter(page => dqSearchWords[page].split(" ").some(one => stems.includes(stem(one))));
+    const called = new Set(described.map(page => docnames.indexOf(`book/${page}`)));
+    return { word, stems, headed, called, pages: new Set([...listPages(terms), ...headed, ...called]) };
   }
 
   // How many different words each page has, relative to the mean.
@@ -114,19 +119,20 @@ document.addEventListener("DOMContentLoaded", () => {
   }
 
   // For a query of several words, every page with one of them, the most relevant first. A word counts more if few pages
-  // have it, and less below the title of a long page, which has many words by chance.
+  // have it, and less below the title of a long page, which has many words by chance. For one word, the pages that
+  // newcomers call so.
   function weighPages(query) {
     const { docnames, titles } = Search._index;
     const words = [...new Set(splitQuery(listWordings(dropSmallWords(query)).at(-1).replace(/'s?\b/g, "")))];
     const found = words.filter(word => listStems(word).size).map(locateWord);
-    if (found.length < 2) return [];
+    if (found.length < 2) return [...(found[0]?.called ?? [])].map(page => ({ page, weight: 1, missing: [] }));
     const sizes = measurePages();
     const taught = listTaught(found.flatMap(({ stems }) => stems));
     const weighPage = (docname, page) => {
       const named = [...listNameStems(titles[page], docname), ...taught[page]];
-      const weighWord = ({ word, stems, headed, pages }) => {
+      const weighWord = ({ word, stems, headed, called, pages }) => {
         const rarity = Math.log(1 + docnames.length / pages.size);
-        if (stems.some(stem => named.includes(stem))) return rarity * (word === found[0].word ? FIRST_IN_TITLE : IN_TITLE);
+        if (called.has(page) || stems.some(stem => named.includes(stem))) return rarity * (word === found[0].word ? FIRST_IN_TITLE : IN_TITLE);
         return (rarity * (headed.has(page) ? IN_HEADING : 1) * 2) / (1 + Math.max(sizes[page], 1));
       };
       const weight = found.filter(({ pages }) => pages.has(page)).map(weighWord).reduce((sum, one) => sum + one, 0);
@@ -135,25 +141,21 @@ document.addEventListener("DOMContentLoaded", () => {
     return docnames.map(weighPage).filter(({ weight }) => weight).sort((one, other) => other.weight - one.weight);
   }
 
-  // Sphinx scores a page that has every word only by whether one of them is in a heading. Its weight says more.
+  // Sphinx lists only pages that have every word, and scores them by whether one is in a heading. The weight says more,
+  // and a page about the subject may lack a word of the question.
   function rescore(results, weighed) {
-    const weights = new Map(weighed.map(({ page, weight }) => [Search._index.docnames[page], weight / weighed[0].weight]));
-    return results.map(([page, title, anchor, description, score, file]) => {
-      const isByWords = !anchor && score >= Scorer.term && score < Scorer.title + 1;
-      if (isByWords && weights.has(page)) score = Scorer.term + (Scorer.title - Scorer.term) * weights.get(page);
-      return [page, title, anchor, description, score, file];
-    });
-  }
-
-  // The pages that lack a word. Their scores are below 1, so they follow all `results`, which have every word.
-  function findPartial(results, weighed) {
     const { docnames, filenames, titles } = Search._index;
-    const listed = new Set(results.map(([docname]) => docname));
-    const others = weighed.filter(({ page }) => !listed.has(docnames[page]));
-    return others.slice(0, MAX_PARTIAL).map(({ page, weight, missing }) => {
-      const note = missing.length ? ` <small>(without: ${missing.join(", ")})</small>` : ""; // only letters and digits
-      return [docnames[page], titles[page] + note, "", null, weight / (1 + weight), filenames[page]];
+    const scorePage = weight => Scorer.term + ((Scorer.title - Scorer.term) * weight) / weighed[0].weight;
+    const scores = new Map(weighed.map(({ page, weight }) => [docnames[page], scorePage(weight)]));
+    const complete = results.map(([page, title, anchor, description, score, file]) => {
+      const isByWords = !anchor && score >= Scorer.term && score < Scorer.title + 1;
+      return [page, title, anchor, description, isByWords ? (scores.get(page) ?? score) : score, file];
     });
+    const best = weighed.slice(0, MAX_WEIGHED).map(({ page, weight, missing }) => {
+      const note = missing.length ? ` <small>(without: ${missing.join(", ")})</small>` : ""; // only letters and digits
+      return [docnames[page], titles[page] + note, "", null, scorePage(weight), filenames[page]];
+    });
+    return [...best, ...complete];
   }
 
   // The entries of the reference. An entry's anchor is its full name, and a module has its name as its title.
@@ -201,10 +203,11 @@ document.addEventListener("DOMContentLoaded", () => {
     });
   }
 
-  // "ADMM reference" asks for the entry, even if a chapter teaches the term.
+  // "ADMM reference" and "docs of the Server class" ask for the entry, even if a chapter teaches the term.
   function findReference(typed) {
-    const [, after, before] = typed.match(IN_REFERENCE) ?? [];
-    return after || before ? findNames(`${after ?? before}()`) : [];
+    const words = typed.replace(/\?$/, "").split(/\s+/).filter(word => !isSmall(word.toLowerCase()));
+    const names = words.filter(word => !REFERENCE.test(word) && !KIND_OF_NAME.test(word));
+    return words.some(word => REFERENCE.test(word)) && names.length === 1 ? findNames(`${names[0]}()`) : [];
   }
 
   // A task in several words, all of which a recipe's heading has. It comes before pages that merely mention them.
@@ -307,8 +310,7 @@ document.addEventListener("DOMContentLoaded", () => {
       const queries = [...new Set([plain, dropSmallWords(plain), hyphenate(plain), ...nameFigure(plain)])].flatMap(listQueries);
       const names = [...findNames(typed.trim()), ...findReference(typed.trim())];
       const complete = [...queries.flatMap(find), ...queries.flatMap(findRecipes), ...names];
-      const weighed = weighPages(plain);
-      const results = merge([...rescore(complete, weighed), ...findPartial(complete, weighed)]);
+      const results = merge(rescore(complete, weighPages(plain)));
       const [, stems, , words] = Search._parseQuery(queries.map(dropSmallWords).flatMap(listWordings).join(" "));
       for (const term of queries.join(" ").match(HYPHENATED) ?? []) {
         stems.add(term); // the excerpt surrounds the last of these that the page has
