@@ -146,9 +146,7 @@ class Checker:
         if test is not self.test:
             return
         self.checked = function
-        if verdict.outcome == "correct" and not self.is_solved:
-            self.is_solved = True
-            self.output.emit("solved", "")
+        self.is_solved = verdict.outcome == "correct"  # the last verdict counts
 
     def finish(self) -> None:
         """Check the answer if the reader has deleted the call of `check`, or defined the answer again after it."""
@@ -200,6 +198,9 @@ def execute_cells(sources: str, emit: Emit, exercise: str) -> None:
                 emit("failed", str(index))
                 emit("error", format_error(error, filenames)[-MAX_CHARACTERS:])
                 return
+            finally:
+                if checker.is_solved:
+                    emit("solved", "")
     if output.has_nan:
         output.write("stderr", f"{NAN_NOTE}\n")
     if output.lab:

@@ -50,6 +50,7 @@ def test_an_exercise_always_gets_its_verdict():
         RIGHT: ["correct"],
         "print('x' * 10**6)\n" + RIGHT + CHECK: ["correct"],
         STUB + CHECK + RIGHT: ["unwritten", "correct"],
+        RIGHT + CHECK + "def double(x):\n    return x": ["correct", "wrong"],
         STUB + "check(lambda x: x + x, test_double)": ["correct"],
         "def double(x):\n    return x": ["wrong"],
         "def twice(x):\n    return 2 * x": ["unwritten"],
@@ -57,7 +58,7 @@ def test_an_exercise_always_gets_its_verdict():
     for (cell, outcomes), events in zip(cases.items(), run_bare([[TEST, cell] for cell in cases], "double")):
         assert [text for kind, text in events if kind == "verdict"] == outcomes, cell
         assert (["solved", ""] in events) == (outcomes[-1] == "correct"), cell
-        assert ("Correct: " in join_text(events, "stdout")) == (outcomes[-1] == "correct"), cell
+        assert ("Correct: " in join_text(events, "stdout")) == ("correct" in outcomes), cell
 
 
 def test_a_loop_cannot_flood_the_page_with_boxes_or_ticks():

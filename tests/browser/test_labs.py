@@ -127,6 +127,8 @@ def test_edits_pins_errors_and_stop(fresh_page):
     expect(lab.output).to_contain_text("SyntaxError")
     expect(lab.state).to_have_text("No picture: see the message above.")
     method.button("Reset").click()
+    lab.wait_for("factor per step")
+    expect(lab.lab.locator(".dq-lab-stage")).to_have_css("opacity", "1")
 
     lab.run(lab.source.replace("K=2,", "K=32,").replace("Range(2, 16)", "Range(2, 64)"))
     assert lab.lab.get_by_label("K, exact value").input_value() == "32" and lab.output.text_content() == ""
@@ -201,6 +203,21 @@ def test_a_lab_in_the_reader_s_own_cell_shows_text_as_text(fresh_page):
     own.type("n", 4)
     own.wait_for(f"4 {HOSTILE}")
     assert own.lab.locator("figcaption").text_content() == HOSTILE and not fresh_page.evaluate("window.hacked")
+
+
+def test_after_reset_the_lab_prints_as_the_books(fresh_page):
+    lab, method = PageLab(fresh_page), Cell(fresh_page, 0)
+    stage, notice = lab.lab.locator(".dq-lab-stage"), lab.lab.locator(".dq-lab-edit:not([hidden])")
+    method.fill(f"{method.source}\n# mine")
+    fresh_page.emulate_media(media="print")
+    expect(stage).not_to_have_css("opacity", "1")
+    expect(notice).to_be_visible()
+    fresh_page.emulate_media(media="screen")
+    method.button("Reset").click()
+    expect(notice).to_be_visible()
+    fresh_page.emulate_media(media="print")
+    expect(stage).to_have_css("opacity", "1")
+    expect(notice).to_be_hidden()
 
 
 def test_print_and_a_file_show_the_first_picture(visitor, fresh_page):

@@ -250,7 +250,7 @@ def test_a_file_of_format_1_loads_and_a_bad_file_changes_nothing(fresh_page):
     for file, reason in refused.items():
         assert reason in load_work(fresh_page, file)
     assert json.loads(save_work(fresh_page))["edits"] == {}
-    assert "Edited cells: 2. Solved exercises: 1." in load_work(fresh_page, b"\xef\xbb\xbf" + sample)
+    assert "Edited cells: 2. Solved exercises: 0. To check again: 1." in load_work(fresh_page, b"\xef\xbb\xbf" + sample)
     shown = "".join(fresh_page.locator(".dq-runnable pre").all_text_contents())
     assert all(version["source"] in shown for version in [*content["edits"].values(), *content["offers"]])
     assert Cell(fresh_page, 0, "exercise").element.get_by_text("Solved").is_visible()
@@ -276,10 +276,13 @@ def test_a_tick_belongs_to_the_code_that_passed(fresh_page):
     saved = save_work(fresh_page)
     fresh_page.evaluate("localStorage.clear()")
     reload(fresh_page)
-    load_work(fresh_page, saved)
+    assert "Solved exercises: 0. To check again: 1." in load_work(fresh_page, saved)
     assert tick.text_content() == "An earlier answer was right"
     cell.fill(exercise.solution)
     assert tick.text_content() == "✓ Solved" and counts.all_text_contents() == [" ✓ 1 of 2"]
+    assert load_work(fresh_page, save_work(fresh_page)).endswith("Solved exercises: 1.")
+    cell.run(f"{exercise.solution}\n{wrong}")  # the second verdict counts
+    assert tick.text_content() == "An earlier answer was right"
 
     of_older_edition = {key: value for key, value in json.loads(saved).items() if key != "passed"}
     fresh_page.evaluate("localStorage.clear()")

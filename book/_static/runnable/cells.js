@@ -59,7 +59,10 @@
       this.base = work.hash(this.editor.original);
       this.runButton = createButton("Run", event => this.runOrStop(event));
       this.runButton.classList.add("dq-run-primary");
-      this.resetButton = createButton("Reset", () => this.reset());
+      this.resetButton = createButton("Reset", () => {
+        this.reset();
+        for (const cell of [this, ...this.later]) cell.restoreLab();
+      });
       this.tick = Object.assign(create("span", "dq-run-solved", SOLVED), { hidden: true });
       this.status = create("span", "dq-run-status");
       this.status.setAttribute("role", "status");
@@ -236,6 +239,14 @@
       this.output.clear();
       this.element.classList.remove("dq-has-run");
       this.showState(isSaved ? "" : this.status.textContent);
+    }
+
+    // A chapter's lab that has the book's code again shows that code's picture.
+    restoreLab() {
+      if (!this.lab?.cell || [...this.earlier, this].some(cell => cell.editor.isEdited)) return;
+      if (this.lab.hasMoved) return this.move();
+      this.lab.markCurrent();
+      this.lab.showState("", false);
     }
 
     // Only the latest position is computed.

@@ -168,6 +168,15 @@
       this.element.classList.add("dq-lab-outdated");
     }
 
+    markCurrent() {
+      this.element.classList.remove("dq-lab-outdated");
+    }
+
+    // Whether the picture or the sliders are no longer those that the page came with.
+    get hasMoved() {
+      return Boolean(this.frame) || this.dials.some(dial => dial.value !== dial.start);
+    }
+
     showFrame(frame) {
       this.frame = frame;
       if (this.awaitsPin) this.pin = frame.pin;
@@ -178,7 +187,7 @@
       replaceKeepingHeight(this.find(".dq-lab-stage"), frame.plots.map(readPlot));
       replaceKeepingHeight(this.find(".dq-lab-notes"), notes.map(([kind, text]) => create("div", `dq-lab-${kind}`, text)));
       replaceKeepingHeight(this.find("figcaption"), [frame.caption]);
-      this.element.classList.remove("dq-lab-outdated");
+      this.markCurrent();
     }
   }
 

@@ -21,15 +21,21 @@
     warning.hidden = !(IS_WEBKIT && hasWork);
   }
 
-  function showProgress() {
-    showWarning();
+  // As in the cell, a tick is for the present code. Other answers that were right are counted apart.
+  function readTicks() {
     const solved = work.list("solved");
     const passed = work.list("passed");
     const edits = work.list("edit");
-    // As in the cell, a tick is for the present code. Other answers that were right are counted apart.
     const hasTick = id => edits.has(id) && passed.get(id) === work.hash(edits.get(id).source);
-    const countSolved = ids => ids.filter(id => solved.has(id) && hasTick(id)).length;
-    const countEarlier = ids => ids.filter(id => solved.has(id) && !hasTick(id)).length;
+    return {
+      countSolved: ids => ids.filter(id => solved.has(id) && hasTick(id)).length,
+      countEarlier: ids => ids.filter(id => solved.has(id) && !hasTick(id)).length,
+    };
+  }
+
+  function showProgress() {
+    showWarning();
+    const { countSolved, countEarlier } = readTicks();
     contents.querySelectorAll(".dq-work-count").forEach(count => count.remove());
     for (const [page, { exercise }] of Object.entries(chapters)) {
       const count = countSolved(exercise);
@@ -49,7 +55,9 @@
   }
 
   function reportLoaded({ edits, solved, conflicts, isComplete }) {
-    status.textContent = `Loaded. Edited cells: ${edits}. Solved exercises: ${solved}.`;
+    const { countSolved, countEarlier } = readTicks();
+    const earlier = countEarlier(solved) ? ` To check again: ${countEarlier(solved)}.` : "";
+    status.textContent = `Loaded. Edited cells: ${edits}. Solved exercises: ${countSolved(solved)}.${earlier}`;
     if (!isComplete) status.textContent = "This browser could not store all of it. Keep the file.";
     const differing = [...conflicts].filter(page => links.has(page));
     if (differing.length) status.append(" Some cells differ from your work here. Choose between the versions in:");

@@ -124,7 +124,7 @@
         conflicts.add(page);
       }
     }
-    return { edits: Object.keys(edits).length, solved: solved.length, conflicts, isComplete: successes.every(Boolean) };
+    return { edits: Object.keys(edits).length, solved, conflicts, isComplete: successes.every(Boolean) };
   }
 
   function create(tag, className, text = "") {
