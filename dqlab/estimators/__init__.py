@@ -17,6 +17,7 @@ from sklearn.base import ClassifierMixin, RegressorMixin
 from sklearn.utils.multiclass import check_classification_targets
 from sklearn.utils.validation import validate_data
 
+from .._support._guesses.calls import explain_errors
 from .base import ARRAYS, Estimator, choose_classes
 
 __all__ = ["Classifier", "Regressor"]
@@ -79,6 +80,7 @@ class Classifier(ClassifierMixin, Estimator):
     (['setosa'], (3, 4), True)
     """
 
+    @explain_errors
     def fit(self, X: ArrayLike, y: ArrayLike, *, sites: ArrayLike | None = None) -> Self:
         """Fit the model. `sites` has a label for every row, such as its hospital; each site is then one worker."""
         X, y = validate_data(self, X, y, ensure_min_samples=2, **ARRAYS)
@@ -127,6 +129,7 @@ class Regressor(RegressorMixin, Estimator):
     0.52
     """
 
+    @explain_errors
     def fit(self, X: ArrayLike, y: ArrayLike, *, sites: ArrayLike | None = None) -> Self:
         """Fit the model. `sites` has a label for every row, such as its hospital; each site is then one worker."""
         X, y = validate_data(self, X, y, y_numeric=True, ensure_min_samples=2, **ARRAYS)

@@ -20,6 +20,7 @@ from sklearn.utils import Tags, check_random_state
 from sklearn.utils.validation import check_is_fitted, validate_data
 
 from .._support import _checks
+from .._support._guesses.calls import explain_errors
 from ..algorithms._engine.entry_point import run
 from ..algorithms._engine.recorded import Recorded
 from ..problems._solver.losses import Matrix
@@ -42,6 +43,7 @@ class Estimator(BaseEstimator):
     intercept_: Any
     _scaling: tuple[Any, ...]
 
+    @explain_errors
     def __init__(
         self, method: Any = "one-bit ADMM", *, bits: float | None = None, workers: int = 4, deal: str | None = None,
         ridge: float | None = None, l1: ArrayLike = 0.0, fit_intercept: bool = True, tol: float = 1e-4,
@@ -124,15 +126,12 @@ class Estimator(BaseEstimator):
         steps = _checks.integer(self.max_iter, "max_iter", 1)
         recorded = np.unique(np.geomspace(1, steps, RECORDS).round().astype(int)).tolist()
         given = {"bits": self.bits, "stepsize": self.stepsize}
-        options: dict[str, Any] = {"record": ("loss", recorded)} | {
-            name: one for name, one in given.items() if one is not None
-        }
+        options: dict[str, Any] = {name: one for name, one in given.items() if one is not None}
+        options = {"record": ("loss", recorded), **options, **(self.options or {})}
         findings: list[Finding] = []
         token = _checks.finding_handler.set(findings.append)  # they become the cause in scikit-learn's warning
         try:
-            finished = run(
-                self.method, problem, steps=steps, tol=self.tol, seed=seed, **options | dict(self.options or {})
-            )
+            finished = run(self.method, problem, steps=steps, tol=self.tol, seed=seed, **options)
         finally:
             _checks.finding_handler.reset(token)
         causes = "".join(f" {finding.text}." for finding in findings)
@@ -144,7 +143,7 @@ class Estimator(BaseEstimator):
                 f"{name} ended after {finished.steps:,} steps, before the gradient had fallen to "
                 f"tol={self.tol:g} of its first length.{causes or REMEDY}",
                 ConvergenceWarning,
-                stacklevel=4,
+                skip_file_prefixes=(_checks.HERE,),
             )
         return finished
 

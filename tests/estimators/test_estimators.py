@@ -224,3 +224,10 @@ def test_other_weights_are_scored_as_the_model_would_score_them(cls, y):
 def test_a_wrong_argument_is_named(options, sites, message):
     with pytest.raises((TypeError, ValueError), match=message):
         dq.Regressor(**options).fit(X, Y, sites=sites)
+
+
+def test_scikit_learns_other_words_lead_to_ours():
+    with pytest.raises(TypeError, match="did you mean 'ridge'"):
+        dq.Regressor(alpha=1.0)
+    with pytest.raises(TypeError, match="did you mean 'sites'"):
+        dq.Regressor().fit(X, Y, groups=SITES)

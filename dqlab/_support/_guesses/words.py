@@ -14,6 +14,7 @@ PARAMETERS = (
     "dim n d features in_features dimension size length",
     "m samples rows",
     "workers nodes clients participants agents devices world_size",
+    "sites groups",
     "batch work size batch_size minibatch",
     "X A inputs images data features",
     "y b labels target targets",

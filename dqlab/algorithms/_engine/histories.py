@@ -17,7 +17,7 @@ LINEAR = ("outside", "batches", "lengths", "selected", "selected_down", "active"
 VECTORS = ("final", "average", "model", "recorded_steps", "ledger")  # no histories, whatever their length
 COLUMNS = (
     "loss", "objective", "gaps", "distance", "error", "error_down", "consensus", "slope", "sparsity", "nonzeros",
-    "bits_up", "bits_down", "bits_links", "messages", "rounds", "gradients", "samples", "epochs", "seconds",
+    "bits_up", "bits_down", "bits_total", "bits_links", "messages", "rounds", "gradients", "samples", "epochs", "seconds",
 )  # fmt: skip
 
 
