@@ -347,7 +347,9 @@ def bound_curvature(A: Matrix, ridge: np.ndarray) -> float:
 def refuse_singular(A: Matrix, names: object, ridge: float) -> NoReturn:
     """Raise ValueError, with the rank and the dependent columns where they are cheap to compute."""
     if ridge:
-        raise ValueError(f"ridge: {ridge:g} is lost in the rounding of A^T A, which is singular without it; raise it")
+        raise ValueError(
+            f"ridge: with {ridge:g} the solver has not converged, since columns are nearly dependent; raise it"
+        )
     if isinstance(A, np.ndarray) or A.shape[1] <= DENSE:
         dense = A if isinstance(A, np.ndarray) else A.toarray()
         check_rank(np.linalg.svd(dense, compute_uv=False), A.shape, dense, names)

@@ -107,7 +107,6 @@ def test_many_dependent_sparse_columns_are_refused_without_a_rank(seed):
         (sp.csr_array((700, 600)), 0, "dependent"),
         (sp.eye_array(10, 600), 0, "fewer rows than columns"),
         (np.column_stack([A, A[:, 0] + 1e-13 * Y]), 0, "dependent up to rounding"),
-        (encode_factors(0, 470, 85), 1e-30, "ridge: 1e-30 is lost"),
     ],
 )
 def test_a_singular_sparse_problem_is_refused_for_its_true_reason(data, ridge, words):
@@ -118,6 +117,8 @@ def test_a_singular_sparse_problem_is_refused_for_its_true_reason(data, ridge, w
 def test_a_small_ridge_and_columns_in_other_units_are_not_singular():
     factors = encode_factors(0, 470, 85)
     assert SparseLeastSquares.from_data(factors, np.ones(1500), 1e-12).mu == pytest.approx(1e-12, rel=0.01, abs=0)
+    tiny = SparseLeastSquares.from_data(factors, Y.repeat(200)[:1500], 1e-30).minimiser
+    assert np.allclose(tiny, np.linalg.lstsq(factors.toarray(), Y.repeat(200)[:1500])[0])
     units = np.r_[1e8, np.ones(553)]
     data = factors[:, :-1] @ sp.diags_array(units)
     assert np.allclose(SparseLeastSquares.from_data(data, data @ (1 / units)).minimiser * units, 1)

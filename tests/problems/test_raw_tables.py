@@ -15,7 +15,7 @@ import dqlab as dq
 from dqlab.problems import LeastSquares, Logistic, MeanOfProblems, SparseLeastSquares, regularise, value
 from dqlab.problems.origin import Origin, read_origin
 from dqlab.problems.weights import read_sizes
-from tests.support.raw_tables import draw_table, eliminate, judge, to_decimal
+from tests.support.raw_tables import Table, draw_table, eliminate, judge, to_decimal
 
 RNG = np.random.default_rng(0)
 X = RNG.standard_normal((90, 3))
@@ -107,6 +107,22 @@ def test_memory_is_linear_in_the_data(shape, options):
         np.testing.assert_allclose(problem.minimiser, [*model.coef_, model.intercept_], atol=1e-7)
     else:
         np.testing.assert_allclose(A.T @ (y - A @ problem.minimiser), problem.minimiser, atol=1e-9)
+
+
+@BOTH
+@pytest.mark.parametrize("unit", [1e4, 1e9, 1e15])
+def test_a_ridge_shares_the_weight_of_long_dependent_columns(cls, y, unit):
+    first, second = np.random.default_rng(1).integers(2000, 2030, (2, 90)) * 2.0 ** np.round(np.log2(unit))
+    columns = np.c_[X, first, 3 * first, second, first + second]
+    table = Table(cls, columns, 1.0 * y, np.zeros(90), ridge=0.01, l1=0.0, intercept=True, is_sparse=False)
+    assert judge(table, table.build().minimiser) == "right"
+
+
+def test_an_outlier_costs_the_other_rows_no_digits():
+    A = X.copy()
+    A[0, 0] = 1e12 if LABELS[0] else -1e12
+    expected = Logistic(X[1:], LABELS[1:], intercept=True).minimiser
+    np.testing.assert_allclose(Logistic(A, LABELS, intercept=True).minimiser, expected, rtol=1e-10)
 
 
 def test_a_wide_ridge_regression_in_any_units_beyond_the_size_of_a_factor():

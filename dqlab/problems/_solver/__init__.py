@@ -14,10 +14,11 @@ import numpy as np
 
 from .losses import LOGISTIC, Regression
 from .search import Search
-from .systems import NoMinimiser, are_independent
+from .systems import NoMinimiser, are_independent, find_null_space, is_factored, sum_squares
 from .units import standardise
 
 FLAT = 1e-10  # a row whose loss curves less is fitted exactly, and no longer determines any weight
+FAINT = 1e-10  # of a column's squared length: a ridge that hardly moves the predictions
 
 
 @np.errstate(all="ignore")  # a trial step may overflow, and is then rejected
@@ -40,8 +41,24 @@ def solve_regression(regression: Regression, l1: np.ndarray | None = None) -> np
             is_curved = LOGISTIC.curvature(search.scores, scaled.y) > FLAT
             if not is_curved.all() and not are_independent(columns[is_curved], units.offsets[free]):
                 return np.empty(0)
-        if free.size < l1.size:
-            search.minimise(np.arange(l1.size))
+        if free.size == l1.size:
+            return units.restore(search.x)
+        return units.restore(minimise_penalised(search, units.offsets))
     except NoMinimiser:
         return np.empty(0)
-    return units.restore(search.x)
+
+
+def minimise_penalised(search: Search, offsets: np.ndarray) -> np.ndarray:
+    """Among long dependent columns, rounding hides the ridge from Newton's method, so their weights are shared later."""
+    _, A, _, weights, ridge = search.regression
+    indices = np.arange(ridge.size)
+    faint = np.flatnonzero((ridge <= FAINT * sum_squares(A, weights)) & (search.l1 == 0))
+    if not ridge[faint].any() or not is_factored(A[:, faint]):
+        search.minimise(indices)
+        return search.x
+    dependent, null = find_null_space(A[:, faint], offsets[faint])
+    search.minimise(np.setdiff1d(indices, faint[dependent]))
+    roots = np.sqrt(ridge[faint])
+    null /= np.linalg.norm(roots[:, None] * null, axis=0)
+    search.x[faint] -= null @ np.linalg.lstsq(roots[:, None] * null, roots * search.x[faint])[0]
+    return search.x

@@ -16,6 +16,7 @@ DAMPING = 1e-14  # on the diagonal of a factor with unit columns, so that a sing
 BLOCK = 2**20  # entries that QR sees at once
 DEPENDENT = 1e-12  # what QR leaves of a column that the others determine, relative to its length, with a margin
 ROUNDING = 2e-15  # what the rounding of the data leaves of it, relative to its length before centring
+UNINVOLVED = 1e-9  # a smaller coefficient in a dependence of columns is rounding
 ROUGH = 1e-4  # the relative residual of a Newton step by conjugate gradients; the next step corrects it
 FINE = 1e-12  # that of a solution which is not corrected
 
@@ -107,19 +108,28 @@ def prepare_conjugate_gradients(A: Matrix, curvatures: np.ndarray, ridge: np.nda
 
 def are_independent(A: Matrix, offsets: np.ndarray) -> bool:
     """Whether no column is a combination of the others, up to rounding. `offsets` were subtracted from the columns."""
-    from scipy.linalg import lapack
-
     rows, columns = A.shape
     if not 0 < columns <= rows:
         return not columns
-    ones = np.ones(rows)
-    if not is_factored(A):  # conjugate gradients return a vector unless it has a part that A maps to 0
-        probe = np.random.default_rng(0).standard_normal(columns)
-        found = factorise(A, ones, np.zeros(columns), FINE)(A.T @ (A @ probe))
-        return bool(np.abs(found - probe).max() < ROUGH)
-    R, lengths = compute_factor(A, np.zeros(columns))
-    noise = DEPENDENT + ROUNDING * np.sqrt(rows) * np.abs(offsets) / lengths
-    return bool(np.linalg.norm(lapack.dtrtri(R / noise)[0]) < 1)
+    if is_factored(A):
+        return not find_null_space(A, offsets)[0].size
+    probe = np.random.default_rng(0).standard_normal(columns)  # it comes back unless it has a part that A maps to 0
+    found = factorise(A, np.ones(rows), np.zeros(columns), FINE)(A.T @ (A @ probe))
+    return bool(np.abs(found - probe).max() < ROUGH)
+
+
+def find_null_space(A: Matrix, offsets: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """The indices of columns that the others determine up to rounding, and for each a vector that A maps to 0."""
+    from scipy.linalg import qr, solve_triangular
+
+    R, lengths = compute_factor(A, np.zeros(A.shape[1]))
+    noise = DEPENDENT + ROUNDING * np.sqrt(A.shape[0]) * np.abs(offsets) / lengths
+    R, order = qr(R / noise, mode="r", pivoting=True, check_finite=False)
+    rank = np.count_nonzero(np.abs(R.diagonal()) > 1)
+    null = np.vstack([-solve_triangular(R[:rank, :rank], R[:rank, rank:]), np.eye(order.size - rank)])
+    null = null[np.argsort(order)] / noise[:, None]
+    null[np.abs(null) < UNINVOLVED * np.abs(null).max(axis=0)] = 0.0
+    return order[rank:], null / lengths[:, None]
 
 
 def find_least_eigenvalue(A: Matrix, ridge: np.ndarray) -> float:

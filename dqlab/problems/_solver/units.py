@@ -44,9 +44,9 @@ def standardise(regression: Regression, l1: np.ndarray) -> tuple[Regression, Uni
     level = 0.0
     unit = 1.0
     if constant.any():
-        # A column that is mostly zeros has a mean below its deviation, so it needs no centring and stays sparse.
-        is_centred = (2 * (A != 0).sum(axis=0) > A.shape[0]) & (constant == 0)
-        centres = np.clip(A.mean(axis=0), low, high) * is_centred  # a constant column becomes exactly 0
+        # The point of a column's range that is nearest to 0, not its mean: no outlier can move it away from the other
+        # entries, a constant column becomes exactly 0, and a column with a zero stays as sparse as it is.
+        centres = np.clip(0.0, low, high) * (constant == 0)
         A = subtract_row(A, centres)
     if regression.loss is SQUARES:
         level = float(regression.y.mean()) if constant.any() else 0.0
