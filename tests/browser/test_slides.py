@@ -207,9 +207,9 @@ def test_marks_add_and_remove_every_kind_of_block(block):
     assert plan(block.format("no-slide"), wren="Count.") == []
 
 
-def test_a_lab_is_explained_in_full_before_its_picture():
+def test_a_lab_is_explained_from_its_first_sentence_before_its_picture():
     lab = '<div class="cell tag_lab"><div class="cell_output"><figure class="dq-picture">Wings</figure></div></div>'
-    introduction = f"<p>The lab has eight doves{' in a row' * 12}. Four are grey.</p><ul><li>speed</li></ul>"
+    introduction = f"<p>The lab has eight doves{' in a row' * 10}. Four are grey.</p><ul><li>speed</li></ul>"
     slides = plan(f'{lab}{introduction}<p>1. Which is fastest?</p><div class="dropdown">Any.</div>')
     shown = "".join(slide.text + "".join(slide.figures) for slide in slides)
     assert shown.index("eight doves") < shown.index("speed") < shown.index("Wings")

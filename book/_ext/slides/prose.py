@@ -48,6 +48,12 @@ def list_endings(paragraph: Tag) -> list[str]:
     return [str(paragraph), *(f"<p>{' '.join(sentences[at:])}</p>" for at in starts)]
 
 
+def list_beginnings(paragraph: Tag) -> list[str]:
+    """The paragraph and its beginnings, longest first."""
+    sentences = split_sentences(paragraph)
+    return [f"<p>{' '.join(sentences[:end])}</p>" for end in range(len(sentences), 0, -1)]
+
+
 def is_free_paragraph(blocks: list[Tag], index: int, free: int) -> bool:
     """Whether a block is a paragraph that a slide may take. The blocks before `free` are on earlier slides."""
     return index >= free and blocks[index].name == "p" and not is_excluded(blocks[index])
@@ -56,10 +62,10 @@ def is_free_paragraph(blocks: list[Tag], index: int, free: int) -> bool:
 def quote_paragraph(blocks: list[Tag], index: int, free: int) -> str:
     """A paragraph that a slide needs. If it opens with a pronoun, the end of the paragraph before comes with it."""
     paragraph = blocks[index]
-    endings = list_endings(paragraph)
-    is_whole = is_marked(paragraph) or paragraph.css.match("section:has(> .tag_lab) > p:first-of-type")
-    fitting = [text for text in endings if is_whole or count_words(parse(text)) <= MAX_LEAD_WORDS]
-    text = fitting[0] if fitting else endings[-1]
+    opens_lab = paragraph.css.match("section:has(> .tag_lab) > p:first-of-type")  # its first sentence has the setting
+    cuts = list_beginnings(paragraph) if opens_lab else list_endings(paragraph)
+    fitting = [text for text in cuts if is_marked(paragraph) or count_words(parse(text)) <= MAX_LEAD_WORDS]
+    text = fitting[0] if fitting else cuts[-1]
     while OPENS_WITH_PRONOUN.match(parse(text).text) and is_free_paragraph(blocks, index - 1, free):
         index -= 1
         text = list_endings(blocks[index])[-1] + text
