@@ -21,6 +21,7 @@ KEY = "tuning"  # in the metadata of a sweep
 FIELDS = ("stepsizes", "multipliers", "edges", "settings")
 FLAGS = ("mixed_penalties", "tune_by_arrival")  # arguments that decide the ranking
 DEFAULT = "default"
+REMEDY = "Give stepsizes to tune each method that does not adapt its own."
 
 
 def complete_settings(fields: Mapping[str, Any]) -> dict[str, dict[str, object]]:

@@ -463,7 +463,7 @@ class Comparison:
             self._ranks_by_arrival(),
         )
         if untuned := choices.list_untuned(self.settings):
-            text += f" At the default step size, and not tuned: {', '.join(untuned)}. Give stepsizes to tune all."
+            text += f" At the default step size, and not tuned: {', '.join(untuned)}. {choices.REMEDY}"
         return text
 
     def save(self, path: Path | str) -> Path:

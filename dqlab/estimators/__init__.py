@@ -39,7 +39,7 @@ class Classifier(ClassifierMixin, Estimator):
         As for `dqlab.run`.
     workers : int
         How many workers hold the rows, unless `fit` gets ``sites``.
-    deal : str, optional
+    deal, concentration : optional
         How they split the rows, as in `dqlab.problems.split_rows`; by default each holds consecutive rows.
     ridge : float, optional
         By default 1 / rows, which is scikit-learn's default. Give 0 for a pure l1 penalty.

@@ -46,14 +46,15 @@ class Estimator(BaseEstimator):
     @explain_errors
     def __init__(
         self, method: Any = "one-bit ADMM", *, bits: float | None = None, workers: int = 4, deal: str | None = None,
-        ridge: float | None = None, l1: ArrayLike = 0.0, fit_intercept: bool = True, tol: float = 1e-4,
-        max_iter: int = 10_000, stepsize: float | None = None, options: Mapping[str, Any] | None = None,
-        random_state: int | np.random.RandomState | None = 0,
+        concentration: float | None = None, ridge: float | None = None, l1: ArrayLike = 0.0, fit_intercept: bool = True,
+        tol: float = 1e-4, max_iter: int = 10_000, stepsize: float | None = None,
+        options: Mapping[str, Any] | None = None, random_state: int | np.random.RandomState | None = 0,
     ) -> None:  # fmt: skip
         self.method = method
         self.bits = bits
         self.workers = workers
         self.deal = deal
+        self.concentration = concentration
         self.ridge = ridge
         self.l1 = l1
         self.fit_intercept = fit_intercept
@@ -93,13 +94,14 @@ class Estimator(BaseEstimator):
         return self
 
     def _split_rows(self, y: np.ndarray, sites: ArrayLike | None, seed: int) -> list[np.ndarray]:
+        split = {"deal": self.deal, "concentration": self.concentration}
+        is_dealt = any(option is not None for option in split.values())
         if sites is None:
             if np.ndim(self.workers):
                 raise TypeError("workers: expected their number; give a label per row to fit(X, y, sites=...)")
-            rng = None if self.deal is None else stream(seed, "deal")
-            order, starts = assign_rows(y, self.workers, deal=self.deal, rng=rng)
-        elif self.deal is not None:
-            raise TypeError("deal: the labels in sites split the rows already; leave it out")
+            order, starts = assign_rows(y, self.workers, **split, rng=stream(seed, "deal") if is_dealt else None)
+        elif is_dealt:
+            raise TypeError("deal: the labels in sites split the rows already; leave out deal and concentration")
         else:
             order, starts = group_rows(sites, y.size, "sites")
         return np.split(order, starts[1:-1])

@@ -72,18 +72,18 @@ def split_rows(
     return np.split(order, starts[1:-1])
 
 
-def assign_rows(y: np.ndarray, workers: Any, name: str = "workers", **split: Any) -> tuple[np.ndarray, np.ndarray]:
+def assign_rows(y: np.ndarray, workers: Any, **split: Any) -> tuple[np.ndarray, np.ndarray]:
     """`order` and `starts` for a number of workers, with the options of `split_rows`, or for a label per row."""
     if np.ndim(workers) == 0 and not isinstance(workers, str):
         deal = _choose_deal(split.get("deal"), split.get("concentration"))
         rng = split.get("rng")
         if rng is None and deal in ("shuffled", "dirichlet", "iid"):
             rng = stream(0, "deal")
-        return order_rows(y, workers, rng, deal, split.get("sizes"), split.get("concentration"), name)
+        return order_rows(y, workers, rng, deal, split.get("sizes"), split.get("concentration"), "workers")
     for option, given in split.items():
         if given is not None:
-            raise TypeError(f"{option}: the labels in {name} split the rows already; leave it out")
-    return group_rows(workers, y.size, name)
+            raise TypeError(f"{option}: the labels in workers split the rows already; leave it out")
+    return group_rows(workers, y.size, "workers")
 
 
 def group_rows(labels: Any, rows: int, name: str) -> tuple[np.ndarray, np.ndarray]:

@@ -170,6 +170,12 @@ def test_a_diverged_fit_gives_no_model():
         dq.Regressor("EF21", stepsize=100.0, max_iter=300).fit(X, Y)
 
 
+def test_a_deal_gives_the_workers_other_classes_but_not_another_model():
+    even, skewed = (dq.Classifier(tol=1e-7, **deal).fit(X, Y > 0) for deal in ({}, {"concentration": 0.02}))
+    assert [np.ptp(y) for _, y in even.problem_.sites] == [2] * 4 != [np.ptp(y) for _, y in skewed.problem_.sites]
+    np.testing.assert_allclose(skewed.coef_, even.coef_, atol=1e-4)
+
+
 def test_pipelines_and_searches_pass_the_sites_on():
     pipeline = make_pipeline(PolynomialFeatures(), dq.Regressor()).fit(X, Y, regressor__sites=SITES)
     assert pipeline[-1].problem_.workers == 3

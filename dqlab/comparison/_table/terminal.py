@@ -165,7 +165,7 @@ def list_notes(compared: Comparison) -> list[str]:
     """What a reader must know to judge the table."""
     notes = []
     if untuned := choices.list_untuned(compared.settings):
-        notes.append(f"At the default step size, and not tuned: {'; '.join(untuned)}. Give stepsizes to tune all.")
+        notes.append(f"At the default step size, and not tuned: {'; '.join(untuned)}. {choices.REMEDY}")
     if "chosen" in compared.sweep.frame:
         first = compared.sweep.frame.dropna(subset="chosen").groupby("method", sort=False)["chosen"].first()
         notes += [f"Chosen for {name}: {text}." for name, text in first.items()]
