@@ -555,9 +555,9 @@ def solve_admm(given):
     yield [compressed.admm(a.max(), a.min(), omega=1 / given("p") - 1).memory]
     matched = 2 * a * c / (a + a)
     yield [matched, np.average(matched, weights=a)]
-    errors = abs(a * (given("w") - c) - given("g"))
+    errors = abs(a * (given("x") - c) - given("g"))
     bound = (abs(given("g").mean()) + errors.mean()) / given("mu")
-    assert given("mu") == a.mean() and abs(given("w") - limit.mean()) <= bound
+    assert given("mu") == a.mean() and abs(given("x") - limit.mean()) <= bound
     yield [errors, bound]
 
 

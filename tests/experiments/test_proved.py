@@ -34,6 +34,15 @@ def test_every_method_has_proved_every_problem_and_no_proof_was_false(method):
     assert (TOTALS.distance[method] <= tuning.TARGET).all()
 
 
+def test_with_less_relaxation_admm_nearly_ties_with_newton_on_ill_conditioned_workers():
+    name = "ill-conditioned workers"
+    problem, _ = tuning.build_problem(*proved.CASES[name])
+    runs = [dq.algorithms.admm_adaptive(problem, accuracy=1e-6, relaxation=0.7, seed=seed) for seed in proved.SEEDS]
+    assert all(run.proved for run in runs)
+    totals = [(run.bits_up[-1] / 4 + run.bits_down[-1]) / problem.dim for run in runs]
+    assert np.median(totals) == pytest.approx(TOTALS.both[proved.NEWTON, name], rel=0.15)
+
+
 def test_one_hessian_loses_wherever_newton_did_not_send_any():
     untried = TOTALS.loc[proved.NEWTON].drop(TOTALS.loc[proved.SENT].index)
     assert len(untried) and (untried.weights / 2 > untried.both).all()
