@@ -127,6 +127,7 @@ class TableControls:
         if field in ("source", "path", "sheet"):
             self._switch_table(field, str(value))
         else:
+            self._say(f"Reading {Path(self.choice.source).name} …")  # following an edit reads the file
             memory = self.visits.follow(self._memory).change(**{field: None if value == "" else value})
             if field == "target":
                 memory = memory.change(positive=None, drop=tuple(key for key in memory.choice.drop if key != value))
