@@ -26,6 +26,12 @@ BOTH = pytest.mark.parametrize(("cls", "y"), [(LeastSquares, Y), (Logistic, LABE
 MORE = [pytest.param(range(first, first + 100), marks=pytest.mark.exhaustive) for first in range(100, 1000, 100)]
 
 
+def draw_sparse(rng, shape, entries):
+    return sp.csr_array(
+        (rng.random(entries), [rng.integers(size, size=entries, dtype=np.int32) for size in shape]), shape
+    )
+
+
 @pytest.mark.parametrize("seeds", [range(60), *MORE], ids=str)
 def test_a_minimiser_is_exact_or_has_a_reason_to_be_absent(seeds):
     for seed in seeds:
@@ -94,7 +100,7 @@ def test_mu_keeps_its_digits(column, ridge):
 @pytest.mark.parametrize("shape", ["wide", "tall and sparse"])
 def test_memory_is_linear_in_the_data(shape, options):
     rng = np.random.default_rng(0)
-    A = rng.normal(size=(60, 6000)) if shape == "wide" else sp.random_array((60_000, 300), density=0.01, rng=rng)
+    A = rng.normal(size=(60, 6000)) if shape == "wide" else draw_sparse(rng, (60_000, 300), 180_000)
     y = A @ (np.arange(A.shape[1]) < 3) + rng.normal(size=A.shape[0])
     LeastSquares(X, Y, l1=1.0)  # imports do not count
     tracemalloc.start()
@@ -138,7 +144,7 @@ def test_a_wide_ridge_regression_in_any_units_beyond_the_size_of_a_factor():
 
 def test_many_independent_sparse_columns_have_a_minimiser_and_dependent_ones_have_none():
     rng = np.random.default_rng(0)
-    A = sp.random_array((6000, 2100), density=0.004, rng=rng, format="csr")
+    A = draw_sparse(rng, (6000, 2100), 50_000)
     x = rng.normal(size=2100)
     problem = LeastSquares(A, A @ x)
     np.testing.assert_allclose(problem.minimiser, x, atol=1e-9)
