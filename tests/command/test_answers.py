@@ -11,6 +11,9 @@ from click.testing import CliRunner
 from dqlab.command import main
 from dqlab.comparison import experiment_files, preprocessing
 from dqlab.comparison._export import export
+from dqlab.comparison.entries.specs import build_problem
+from dqlab.problems import Logistic
+from tests.support.raw_tables import Table, judge
 
 # By steps float32 wins, and by bits the sparsifier.
 QUESTION = """question = "bits"
@@ -56,7 +59,7 @@ def test_a_question_has_one_answer(monkeypatch):
     monkeypatch.setenv("COLUMNS", "60")  # a pipe has no width
     Path("own.toml").write_text(QUESTION, "utf-8")
     parsed = count_calls(monkeypatch, experiment_files, "parsed")
-    prepared = count_calls(monkeypatch, preprocessing, "load_rows")
+    prepared = count_calls(monkeypatch, preprocessing, "load_rows_and_sites")
     done = CliRunner().invoke(main, "run own.toml --jobs 1", catch_exceptions=False)
     assert done.exit_code == 0 and len(parsed) == len(prepared) == 1
     assert done.stdout.count("float32 GD") == 1 and "wins" not in done.output
@@ -86,7 +89,7 @@ def test_an_experiment_file_keeps_any_text_and_number():
     assert tomllib.loads(export.write_toml(content)) == {"seed": 3, "grid": [0.5, 1e-9], "methods": methods}
 
 
-def test_a_minimiser_that_cannot_be_found_has_a_remedy():
+def test_a_file_with_raw_time_stamps_has_its_minimiser():
     rng = np.random.default_rng(0)
     score = rng.normal(size=2000)
     columns = {
@@ -98,6 +101,7 @@ def test_a_minimiser_that_cannot_be_found_has_a_remedy():
     problem = 'kind = "DecentralisedLogistic"\nfile = "own.csv"\ntarget = "y"\nworkers = 4\nstrength = 1e-4\n'
     Path("own.toml").write_text(f"budget = 1000\n[methods.gd]\n[problem]\n{problem}", "utf-8")
     done = CliRunner().invoke(main, "run own.toml", catch_exceptions=False)
-    assert done.exit_code == 2 and "standardise = true" in done.output
-    Path("own.toml").write_text(f"budget = 1000\n[methods.gd]\n[problem]\n{problem}standardise = true", "utf-8")
-    assert experiment_files.read("own.toml", rehearsal=False).problem["standardise"]
+    assert done.exit_code == 0
+    found = build_problem(tomllib.loads(problem)).source
+    table = Table(Logistic, found.rows.A, (found.y + 1) / 2, None, 1e-4, 0.0, intercept=False, is_sparse=False)
+    assert found.rows.A.max() > 1e12 and judge(table, found.minimiser) == "right"
