@@ -1,7 +1,9 @@
 """The directives of the library reference.
 
 - ``{api}`` lists modules. Each gets a summary table of its public names, and the entries that no topic lists.
+  The most used names come first.
 - ``{api-entries}``, on a page in ``reference/api-topics``, lists names whose entries stand there, which keeps pages short.
+  They keep the order of that list, so begin it with the most used one.
 - ``{names}`` lists names for a table of links.
 
 The entry of a class ends with the methods and properties that ``reference/api-members.yml`` lists (see `members`);
@@ -137,12 +139,12 @@ class Modules(Reference):
         module = pkgutil.resolve_name(name)
         self.note_source(module.__name__)
         here = self.env.docname
-        places = [place for full, place in names.places().items() if full.rpartition(".")[0] == name]
+        places = names.sort_by_use([place for full, place in names.places().items() if full.rpartition(".")[0] == name])
         section = nodes.section(ids=[name.replace(".", "-")], names=[name])
         section += nodes.title("", "", nodes.literal(text=name))
         overview = module.__doc__ or ""
         section.extend(Docstring(overview.partition(FILES)[0], here).render())
-        pages = sorted({place.page for place in places}, key=lambda page: (page == here, page))
+        pages = sorted(dict.fromkeys(place.page for place in places), key=lambda page: page == here)
         for page in pages:
             if page != here or len(pages) > 1:
                 heading = nodes.Text("On this page") if page == here else link_page(page, here)

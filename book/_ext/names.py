@@ -1,8 +1,9 @@
-"""Where the library's public names are explained, and which chapters use them."""
+"""Where the library's public names are explained, and which pages use them."""
 
 from __future__ import annotations
 
 import ast
+import collections
 import functools
 import inspect
 import json
@@ -145,3 +146,18 @@ def users() -> dict[str, list[str]]:
         for name in used_in(path) if path.is_file() else ():
             found.setdefault(name, []).append(file.removeprefix("book/"))
     return found
+
+
+def sort_by_use(listed: list[Place]) -> list[Place]:
+    """The most used first. Names that are used equally often keep their order."""
+    return sorted(listed, key=lambda place: -count_uses()[id(place.thing)])
+
+
+@functools.cache
+def count_uses() -> collections.Counter[int]:
+    """How many chapters and pages of the manual use each thing, under any of its names; by its ``id``."""
+    used = [name for name, chapters in users().items() for _ in chapters]
+    for page in (ROOT / "book" / "manual").glob("*.md"):
+        paths = set(re.findall(r"\bdq((?:\.\w+)+)", page.read_text(encoding="utf-8")))
+        used += [f"dqlab{path}" for path in paths]
+    return collections.Counter(id(places()[name].thing) for name in used if name in places())

@@ -90,6 +90,12 @@ def test_every_name_has_a_row_and_one_entry_and_a_broken_import_fails_the_next_b
     assert "api.md lists toy, which cannot be imported" in done.stderr and "a_missing_package" in done.stderr
 
 
+def test_the_page_of_a_module_begins_with_its_most_used_name():
+    for module, first in [("data", "load"), ("torch", "Rounds"), ("compression", "compress")]:
+        places = [place for name, place in names.places().items() if name.rpartition(".")[0] == f"dqlab.{module}"]
+        assert names.sort_by_use(places)[0].name == f"dqlab.{module}.{first}" != places[0].name
+
+
 def test_a_class_shows_its_builder_first_and_only_the_listed_members(project):
     listed = "members:\n  toy.Jar: [pour, size]\nbuilders:\n  toy.Jar: [from_data]\n"
     (project / "book/reference/api-members.yml").write_text(listed, encoding="utf8")
