@@ -9,6 +9,7 @@ import pytest
 import dqlab as dq
 from dqlab import quantizers as dqq
 from dqlab.bits import DecodeError
+from dqlab.quantizers._contracts.messages import QUANTIZERS
 from dqlab.quantizers.blockwise import Blockwise
 from dqlab.quantizers.elias_qsgd import EliasQSGD
 from dqlab.streams import stream
@@ -73,7 +74,7 @@ every_inner = pytest.mark.parametrize("name", INNER)
 @every_inner
 def test_contracts_extremes_divergence_and_damage(name):
     q = Blockwise(INNER[name][0], 37)
-    for contract in dq.testing.QUANTIZERS:
+    for contract in QUANTIZERS:
         contract(q)
     baselines.assert_matches_reference(q)
     baselines.assert_takes_extremes(q)

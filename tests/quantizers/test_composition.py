@@ -9,9 +9,9 @@ import pytest
 
 import dqlab as dq
 from dqlab import quantizers as dqq
-from dqlab import testing
 from dqlab._jit._generic import unchecked
 from dqlab.comparison.entries import specs
+from dqlab.quantizers._contracts import messages as contracts
 from tests.support.plain import uncompiled  # noqa: F401
 
 DIM = 6
@@ -71,7 +71,7 @@ def test_ef21_converges_with_the_contractive_form_of_rand_k():
 
 def test_a_plain_quantizer_of_variable_length_is_counted_message_by_message():
     q = dqq.Composed(dqq.TopK(3, DIM), dqq.Contractive(Lazy(3)))
-    testing.messages(q)
+    contracts.messages(q)
     assert type(pickle.loads(pickle.dumps(q))) is type(q)
     run = dq.run("EF21", PROBLEM, q, stepsize="theory", steps=300)
     assert np.allclose(run.final, CENTRE)
@@ -93,7 +93,7 @@ def test_a_plain_quantizer_of_variable_length_is_counted_message_by_message():
 )
 def test_nested_quantizers_keep_the_contracts(build):
     q = build()
-    for contract in testing.QUANTIZERS:
+    for contract in contracts.QUANTIZERS:
         contract(q)
 
 

@@ -10,9 +10,9 @@ import numpy as np
 import pytest
 
 from dqlab import quantizers as dqq
-from dqlab import testing
+from dqlab.quantizers._contracts import messages as contracts
+from dqlab.quantizers._contracts.messages import inputs
 from dqlab.quantizers.verbs import tail
-from dqlab.testing import inputs
 from tests.support.examples import CASES, quantizer
 from tests.support.records import RECORDS, check_records, registered
 
@@ -70,7 +70,7 @@ def test_every_registered_class_is_covered():
 @for_examples()
 @pytest.mark.parametrize(
     "contract",
-    [contract for contract in testing.QUANTIZERS if contract is not testing.single],
+    [contract for contract in contracts.QUANTIZERS if contract is not contracts.single],
     ids=lambda contract: contract.__name__,
 )
 def test_what_a_quantizer_of_ones_own_owes(cls, which, contract):
@@ -80,7 +80,7 @@ def test_what_a_quantizer_of_ones_own_owes(cls, which, contract):
 
 @for_examples(float32=True)
 def test_the_contract_for_single_precision(cls, which):
-    testing.single(quantizer(cls, which))
+    contracts.single(quantizer(cls, which))
 
 
 @for_examples()

@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 
 from dqlab import quantizers as dqq
+from dqlab.quantizers._contracts.messages import inputs
 from dqlab.streams import key, stream
-from dqlab.testing import inputs
 from tests.support.examples import QUANTIZERS, quantizer
 
 OWN = [cls for cls in dqq.quantize_rows.classes if cls is not object]

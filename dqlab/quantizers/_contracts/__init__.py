@@ -1,1 +1,1 @@
-"""What `dqlab.testing.check` asks of the bounds that a quantizer declares, and the inputs that it tries."""
+"""What `dqlab.testing.check` asks of a quantizer's messages and of its declared bounds, and the inputs that it tries."""
