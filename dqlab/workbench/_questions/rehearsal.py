@@ -8,7 +8,7 @@ from __future__ import annotations
 import tempfile
 from pathlib import Path
 
-from dqlab import compare, problems, run
+from dqlab import Classifier, Regressor, compare, problems, run
 from dqlab._support._console import as_command
 from dqlab.comparison import experiment_files
 from dqlab.workbench._questions.answers import compute_answer
@@ -38,6 +38,8 @@ VARIANTS: dict[str, list[dict[str, Value]]] = {  # changes to the defaults
     ],
 }
 
+PAPERS = ("WorkerDQGD", "SimQ+", "QuanTimed-DSGD", "QCMD")
+
 
 def run_as_file(name: str, table: Table, values: dict[str, Value]) -> None:
     """Run a question with its values as `dqlab example` and `dqlab run` pass them."""
@@ -52,6 +54,17 @@ def run_short_calls(table: Table, workers: int) -> None:
     run("GD", problem)
     run("WorkerDQGD", problem, bits=2)
     compare(["EF21", "QCMD"], problem, steps=20, bits=4, progress=False)
+
+
+def fit_estimators(table: Table) -> None:
+    """The numbers of rows, classes and workers do not change the kernels."""
+    X = table.X.toarray()
+    Regressor().fit(X, table.y)
+    Classifier().fit(X, table.y)
+    Classifier(l1=0.01).fit(X, table.y)
+    for method in PAPERS:
+        Classifier(method, tol=0.5).fit(X, table.y)
+    Classifier("QCMD", l1=0.01, tol=0.5).fit(X, table.y)
 
 
 def rehearse() -> None:
@@ -71,6 +84,7 @@ def rehearse() -> None:
         compute_answer("bits", table, curve | {"workers": workers})
         run_short_calls(table, workers)
     run_as_file("bits", table, curve | {"workers": 4})
+    fit_estimators(table)
 
 
 if __name__ == "__main__":
