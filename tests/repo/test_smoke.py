@@ -17,6 +17,8 @@ from tests.support import golden
 VIEW = "application/vnd.jupyter.widget-view+json"
 SCHEMES = {name: golden.build_scheme(name) for name in golden.GOLDEN}
 LONGEST = {type(SCHEMES[name]): name for name in sorted(SCHEMES, key=lambda name: SCHEMES[name].dim)}
+FIRST_STEPS = (ROOT / "book" / "manual" / "first-steps.md").read_text(encoding="utf8")
+EXAMPLES = re.findall(r"```python\n(.*?)```\s*```text\n(.*?)```", FIRST_STEPS, flags=re.S)
 
 
 def run_twice(code, folder):
@@ -34,10 +36,9 @@ def run_twice(code, folder):
 
 
 @pytest.mark.exhaustive  # CI runs it through .ci/lowest.py, and test_readme.py runs the examples with the shared cache
-@pytest.mark.parametrize("index", range(4), ids="example{}".format)
+@pytest.mark.parametrize("index", range(len(EXAMPLES)), ids="example{}".format)
 def test_the_readme_examples_with_an_empty_and_a_full_cache(tmp_path, index):
-    readme = (ROOT / "book" / "manual" / "first-steps.md").read_text(encoding="utf8")
-    script, output = re.findall(r"```python\n(.*?)```\s*```text\n(.*?)```", readme, flags=re.S)[index]
+    script, output = EXAMPLES[index]
     assert run_twice(script, tmp_path) == [output] * 2
 
 
