@@ -251,7 +251,7 @@ def test_a_script_hears_of_a_copy_of_the_target():
 
 
 MANUAL = (ROOT / "book/manual/own-table.md").read_text(encoding="utf-8")
-EXAMPLES = re.findall(r'`(bits|sgd|sparsity)`([^\n`]*)\n\n```toml\n(\[methods\."([^@]+) @.*?)```', MANUAL, re.S)
+EXAMPLES = re.findall(r'For `(bits|sgd|sparsity)`([^\n]*)\n\n```toml\n(\[methods\."([^@]+) @.*?)```', MANUAL, re.S)
 
 
 def test_the_manual_has_an_entry_for_every_curve():
