@@ -169,7 +169,7 @@ def test_without_a_penalty_there_may_be_no_minimiser():
     assert problems.value(problem, np.zeros(DIM)) == pytest.approx(math.log(2))
     rng = stream(0, "wide")
     wide = problems.DecentralisedLogistic.from_data(
-        sp.random_array((20, 1100), density=0.02, rng=rng), data()[1], NODES, 0.01
+        sp.random_array((20, 1100), density=0.02, random_state=rng), data()[1], NODES, 0.01
     )
     assert np.linalg.norm(problems.gradient(wide, wide.minimiser)) <= 1e-10
 

@@ -47,7 +47,9 @@ def test_least_squares_by_its_definition(sparse):
 def test_a_large_sparse_problem_stays_sparse():
     rng = dq.stream(0, "large")
     n = 2100
-    A = sp.vstack([sp.diags_array(np.linspace(1.0, 3.0, n)), sp.random_array((n, n), density=1e-4, rng=rng)]).tocsr()
+    A = sp.vstack(
+        [sp.diags_array(np.linspace(1.0, 3.0, n)), sp.random_array((n, n), density=1e-4, random_state=rng)]
+    ).tocsr()
     p = problems.LeastSquares.from_data(A, rng.standard_normal(2 * n))
     assert isinstance(p, problems.SparseLeastSquares)
     assert 1 <= p.mu < p.L < 25

@@ -125,7 +125,7 @@ def test_sparse_data_give_the_same_problem(cls, y):
 
 
 def test_many_sparse_columns_stay_sparse():
-    A = sp.random_array((40, 2001), density=0.01, rng=0, format="csr")
+    A = sp.random_array((40, 2001), density=0.01, random_state=0, format="csr")
     problem = LeastSquares(A, Y[:40], ridge=0.5, intercept=True, workers=2)
     model = linear_model.Ridge(0.5, solver="svd").fit(A.toarray(), Y[:40])
     assert type(problem.problems[0]) is dq.problems.SparseLeastSquares

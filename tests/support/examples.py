@@ -84,7 +84,7 @@ def _sparse():
     import scipy.sparse as sp
 
     rng = streams.stream(0, "sparse")
-    A = sp.random_array((40, 12), density=0.3, rng=rng) + sp.vstack([sp.eye_array(12), sp.csr_array((28, 12))])
+    A = sp.random_array((40, 12), density=0.3, random_state=rng) + sp.vstack([sp.eye_array(12), sp.csr_array((28, 12))])
     return problems.SparseLeastSquares.from_data(A.tocsr(), rng.standard_normal(40))
 
 
