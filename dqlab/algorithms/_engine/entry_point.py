@@ -151,7 +151,7 @@ def run(
         - ``bits``: in place of a quantizer, the bits per coordinate of the method's own kind of quantizer, without its
           scale or mask. QCMD and QRDA then send three levels, with error feedback;
         - ``graph``, for a method on a graph: a NetworkX graph such as `dqlab.networks.ring`, which gets Metropolis weights; complete unless given;
-        - ``l1``: short for running on ``dqlab.problems.regularise(problem, l1)``, which penalises every weight;
+        - ``l1``: short for running on ``dqlab.problems.regularise(problem, l1)``, which spares an intercept;
         - ``stepsize``: a number, ``"theory"`` for `dqlab.algorithms.prescribe`, or a schedule, as an array with an entry
           per step or a function of t, which starts at 0. It may contain 0, unless the method divides by it. Of the papers' methods that are not classes, only ``"gd"`` and ``"dq_gd"`` take a schedule.
           For a class of your own, give it

@@ -55,7 +55,7 @@ class Rounds:
         The steps per round.
     bits : float or None
         Per parameter and message, from 0.05 to 8, or None for no compression. A `quantizer` gets it only if given.
-    quantizer : class or function, optional
+    quantizer : quantizer, class or function, optional
         As for `hook`. By default `dqlab.quantizers.EntropyCoded`, which is unbiased unless errors are fed back.
     outer_stepsize, outer_momentum : float
         The shared weights take a step of Nesterov's method along the mean update. The defaults average the models.
