@@ -9,6 +9,7 @@ import numpy as np
 import pytest
 
 import dqlab as dq
+from tests.support.guides import assert_printed
 
 USER = """
 import functools
@@ -103,7 +104,7 @@ def test_the_script_has_the_users_classes_and_data(user, problem, tmp_path, caps
     assert "study" not in (moved / "compare.py").read_text()
     runpy.run_path(str(moved / "compare.py"))
     printed = capsys.readouterr().out
-    assert all(f"{left:.6f}" in printed for left in compared.table()["left"])
+    assert_printed(compared.table()["left"], printed)
 
 
 def test_the_script_of_a_notebook_runs_in_a_new_process(tmp_path, monkeypatch):
@@ -116,7 +117,8 @@ def test_the_script_of_a_notebook_runs_in_a_new_process(tmp_path, monkeypatch):
     compared = shell.user_ns["compared"]
     compared.export(tmp_path, data=True)
     done = subprocess.run([sys.executable, "compare.py"], cwd=tmp_path, capture_output=True, text=True)
-    assert all(f"{left:.6f}" in done.stdout for left in compared.table()["left"]), done.stderr
+    assert done.returncode == 0, done.stderr
+    assert_printed(compared.table()["left"], done.stdout)
 
 
 PATIENTS = 770_000_000.0 + np.arange(6)

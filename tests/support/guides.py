@@ -29,3 +29,11 @@ def read_theorem_example():
     """The code and the output of the shortest example in First steps."""
     page = (ROOT / "book" / "manual" / "first-steps.md").read_text(encoding="utf8")
     return re.search(r"## Check a theorem.*?```python\n(.*?)```\s*```text\n(.*?)```", page, flags=re.S).groups()
+
+
+def assert_printed(numbers, printed):
+    """Every number stands in the text to six decimals, however it is spelled: pandas drops the zero of 0.746790."""
+    found = [float(number) for number in re.findall(r"-?\d+(?:\.\d+)?(?:e[-+]?\d+)?", printed)]
+    assert len(numbers) > 0
+    for number in numbers:
+        assert any(abs(one - number) <= 5.1e-7 for one in found), f"{number} is not in\n{printed}"
