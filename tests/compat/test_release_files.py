@@ -1,6 +1,7 @@
 """The samples of what releases wrote open whole and still do their job; tests/support/release_files writes them."""
 
 import json
+import pickle
 import runpy
 import shutil
 
@@ -19,6 +20,7 @@ from dqlab.workbench._questions.catalogue import QUESTIONS
 from dqlab.workbench._questions.files import TO_TARGET
 from tests.support import stand_ins
 from tests.support.book import script
+from tests.support.guides import assert_printed
 from tests.support.ranks import open_launcher
 from tests.support.release_files import (
     STORED,
@@ -29,6 +31,7 @@ from tests.support.release_files import (
     hook,
     list_releases,
     marking,
+    models,
     read_expected,
     rounds,
     workspace,
@@ -190,6 +193,28 @@ def test_a_run_has_its_class_and_all_fields(folder, kind):
     np.testing.assert_equal({name: describe(getattr(run, name)) for name in expected}, expected)
 
 
+@pytest.mark.parametrize(
+    "table", sorted(STORED.glob("*/*/*-traffic.csv")), ids=lambda path: str(path.relative_to(STORED))
+)
+def test_a_run_keeps_its_traffic(table):
+    run = dq.algorithms.Run.open(table.with_name(table.name.removesuffix("-traffic.csv")))
+    assert_table(run.traffic(), table)
+
+
+@for_every("estimators")
+@pytest.mark.parametrize("name", ["three-classes", "sparse", "regressor"])
+def test_a_pickled_estimator_is_whole_and_predicts_the_same(folder, name):
+    model = pickle.loads((folder / f"{name}.pickle").read_bytes())
+    found = models.describe_estimator(model)
+    expected = read_expected(folder)[name]
+    assert expected.pop("parameters").items() <= found.pop("parameters").items()
+    np.testing.assert_equal(found, expected)
+    rows = pd.read_csv(folder / "rows.csv")
+    predicted = pd.read_csv(folder / "predictions.csv")[name]
+    for one in (model, model.with_weights(model.run_.model)):  # the second needs the stored means and scales
+        pd.testing.assert_series_equal(pd.Series(one.predict(rows), name=name), predicted, rtol=1e-12)
+
+
 @for_every("participants")
 def test_a_run_with_idle_workers_has_an_entry_for_every_worker(folder):
     run, expected = dq.algorithms.Run.open(folder / "Run.npz"), read_expected(folder)["Run"]
@@ -231,7 +256,7 @@ def test_a_saved_timed_comparison_gives_its_table(folder):
     assert_table(Comparison.read(folder / "results.csv").table(), folder / "table.csv")
 
 
-@for_every("metric", "metrics")
+@for_every("metric", "metrics", "accuracy")
 @pytest.mark.parametrize("suffix", ["csv", "npz", "json"])
 def test_a_comparison_by_a_function_is_ranked_without_it(folder, suffix):
     assert_table(Comparison.read(folder / f"results.{suffix}").table(), folder / "table.csv")
@@ -388,6 +413,12 @@ def test_an_experiment_file_gives_the_same_table(folder, name, tmp_path):
     assert_table(pd.read_csv(tmp_path / "table.csv", index_col=0), folder / "table.csv")
 
 
+@for_every("sites", slow=True)
+def test_an_experiment_file_on_a_table_with_sites_gives_the_same_table(folder, tmp_path):
+    run_command("run", folder / "input.toml", "--out", tmp_path, "--jobs", 1)
+    assert_table(pd.read_csv(tmp_path / "table.csv", index_col=0), folder / "table.csv")
+
+
 @for_every("timed", slow=True)
 @pytest.mark.parametrize("name", ["input.toml", "experiment.toml"])
 def test_an_experiment_file_gives_the_same_standings(folder, name, tmp_path):
@@ -402,7 +433,7 @@ def test_an_experiment_file_gives_the_same_standings(folder, name, tmp_path):
 def test_an_exported_script_prints_the_same_results(folder):
     printed = run_script(folder / "compare.py")
     if folder.name == "timed":
-        assert all(f"{seconds:.6f}" in printed for seconds in pd.read_csv(folder / "standings.csv")["seconds"])
+        assert_printed(pd.read_csv(folder / "standings.csv")["seconds"], printed)
     else:
         assert_table(printed, folder / "table.csv")
 
@@ -556,6 +587,18 @@ def test_a_gradebook_is_filled_in_the_column_that_was_chosen_before(folder, proj
     course.grade_folder(copy, project)
     assert (copy / "out" / "gradebook.csv").read_bytes() == (folder / "out" / "gradebook.csv").read_bytes()
     assert float(pd.read_csv(copy / "out" / "gradebook.csv")["Week 3 (7)"].iloc[-1]) == 5.5 / 7 * 14
+
+
+@for_every("moodle", slow=True)
+def test_a_groups_marks_stay_when_another_member_hands_in(folder, project, tmp_path):
+    copy = shutil.copytree(folder, tmp_path / "course")
+    (copy / "out" / "grades.json").unlink()  # it names the folder too, but only until a run without this group
+    (copy / "roster.csv").write_text(course.ROSTER + "bo,Bo Example\n", encoding="utf8")
+    notebook = copy / "submissions" / course.TEAM / "work.ipynb"
+    notebook.write_bytes(notebook.read_bytes().replace(b'\\"ada\\"', b'\\"bo\\"'))
+    course.grade_folder(copy, project)
+    totals = {student: row["total"] for student, row in course.read_rows(copy / "out" / "grades.csv").items()}
+    assert totals == {"ada": "5.5", "bo": "5.5"}
 
 
 @for_every("second-tries", "copies", slow=True)

@@ -28,6 +28,7 @@ Student,ID,SIS User ID,SIS Login ID,Section,Week 3 (7),Assignment 9 (8)
 "Example, Ada",1201,0071,ada,A,,1.00
 """
 COMMENT = "Right idea, but “why” is missing"
+TEAM = "Team 1_1_assignsubmission_file_"
 CUBE = "def cube(x):\n    return square(x) * x"
 
 
@@ -62,12 +63,13 @@ def read_rows(path: Path) -> dict[str, dict[str, str]]:
         return {row["student"]: row for row in csv.DictReader(file)}
 
 
-def write_grades(folder: Path, roster: str = ROSTER, **options: Any) -> None:
+def write_grades(folder: Path, roster: str = ROSTER, path: str = "ada.ipynb", **options: Any) -> None:
     """A student's notebook, and a folder of grades with manual marks."""
-    (folder / "submissions").mkdir()
+    notebook = folder / "submissions" / path
+    notebook.parent.mkdir(parents=True)
     (folder / "roster.csv").write_text(roster, encoding="utf8")
     with tempfile.TemporaryDirectory() as root:
-        nbformat.write(answer_notebook(write_master(Path(root))), folder / "submissions" / "ada.ipynb")
+        nbformat.write(answer_notebook(write_master(Path(root))), notebook)
         grade_folder(folder, Path(root), **options)
         manual = folder / "out" / "manual.csv"
         filled = manual.read_text(encoding="utf8").replace(",q2,,", f',q2,2.5,"{COMMENT}"')
@@ -80,6 +82,11 @@ def write_grades(folder: Path, roster: str = ROSTER, **options: Any) -> None:
 def write_gradebook(folder: Path) -> None:
     """Grades for a platform, in a column that only the folder's record of the first run names."""
     write_grades(folder, CANVAS, column="Week 3")
+
+
+def write_moodle(folder: Path) -> None:
+    """Grades of a Moodle group whose members the class list does not name, with the id that its folder has."""
+    write_grades(folder, path=f"{TEAM}/work.ipynb")
 
 
 def write_second_tries(folder: Path) -> None:

@@ -118,9 +118,9 @@ def write_participants(folder: Path) -> None:
 
 
 def write_verdict(folder: Path) -> None:
-    """A run that knows that it has converged."""
+    """A run that has proved its accuracy."""
     problem = dq.problems.worker_least_squares([8.0, 2.0], 1.0, dq.stream(0, "problem"), n=2, spread=1.0)
-    save_runs(folder, [dq.algorithms.admm_adaptive(problem, record=[2])])
+    save_runs(folder, [dq.algorithms.admm_adaptive(problem, accuracy=1e-6, record=[2])])
 
 
 def save_runs(folder: Path, runs: list[Any]) -> None:
@@ -130,6 +130,7 @@ def save_runs(folder: Path, runs: list[Any]) -> None:
         names = [field.name for field in dataclasses.fields(run) if not field.name.startswith("_")]
         names += ["bits_total", "samples", "epochs"]
         expected[type(run).__name__] = {name: describe(getattr(run, name)) for name in names}
+        run.traffic().to_csv(folder / f"{type(run).__name__}-traffic.csv")
     write_expected(folder, expected)
 
 
