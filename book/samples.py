@@ -1,18 +1,16 @@
-"""Take the README's pictures and PDF files from the built book: ``python book/samples.py``.
+"""Take the README's picture and PDF files from the built book: ``python book/samples.py``.
 
-``--only-pdf`` leaves the pictures as they are. The script needs Chromium and the packages of the tests, whose browser
+``--only-pdf`` leaves the picture as it is. The script needs Chromium and the packages of the tests, whose browser
 it uses. The lab in the picture is really run.
 """
 
 import argparse
 import io
-import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 from PIL import Image
-from playwright.sync_api import Locator, Page, PdfMargins, sync_playwright
+from playwright.sync_api import Locator, Page, PdfMargins
 from pypdf import PdfReader, PdfWriter
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -144,17 +142,6 @@ def photograph_lesson(visitor: book.Visitor, target: Path) -> None:
     save_side_by_side([drawing, lab], target)
 
 
-def draw_first_result(target: Path) -> None:
-    """The figure of the README's experiment, on white: GitHub's dark theme does not recolour a picture."""
-    with tempfile.TemporaryDirectory() as folder:
-        for words in ["example", "--question=bits", "--vary", "--set=workers=4"], ["run"]:
-            subprocess.run([sys.executable, "-m", "dqlab.command", *words, "first.toml"], cwd=folder, check=True)
-        with sync_playwright() as playwright:
-            page = playwright.chromium.launch(executable_path=printed.browser()).new_page(device_scale_factor=1.5)
-            page.set_content(Path(folder, "first-results", "figure.svg").read_text(encoding="utf8"))
-            page.locator("svg").first.screenshot(path=target)
-
-
 def read_text(path: Path) -> str:
     """The text of a PDF file, without the spaces and line ends that depend on its layout."""
     return "".join(word for page in PdfReader(path).pages for word in page.extract_text().split())
@@ -171,16 +158,14 @@ def renew_pdf(fresh: Path, target: Path) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--only-pdf", action="store_true", help="renew the PDF files, and not the pictures")
-    with_pictures = not parser.parse_args().only_pdf
+    parser.add_argument("--only-pdf", action="store_true", help="renew the PDF files, and not the picture")
+    with_picture = not parser.parse_args().only_pdf
     OUT.mkdir(exist_ok=True)
     FRESH.mkdir(exist_ok=True)
     with book.visiting() as visitor:
         print_samples(visitor, FRESH)
-        if with_pictures:
+        if with_picture:
             photograph_lesson(visitor, OUT / "lesson.png")
-    if with_pictures:
-        draw_first_result(OUT / "first-result.png")
     for path in FRESH.glob("*.pdf"):
         renew_pdf(path, OUT / path.name)
     for path in sorted(OUT.iterdir()):

@@ -127,32 +127,25 @@ def test_the_table_of_the_papers_quotes_the_stored_results():
         [read_row("papers/reisizadeh-5.csv", row)["over Q-DSGD"] for row in ("geometric mean", "paper")],
         *(read_both(read_row("papers/xu-table-3.csv", f"Threshold {one}")["sparsity"]) for one in ("RDA", "CMD")),
     ]
-    results = README.partition("## Results")[2]
-    rows = [re.findall(r"\d+\.\d+", line) for line in results.splitlines() if line.startswith("|")]
+    results = README.partition("## The four papers")[2].partition("\n## ")[0]
+    rows = [re.findall(r"\d+\.\d+", " ".join(line.split("|")[-3:])) for line in results.splitlines() if line[:1] == "|"]
     for (theirs, ours), values in zip(filter(None, rows), stored, strict=True):
         decimals = len(ours.partition(".")[2])
         assert [ours, theirs] == [f"{float(value):.{decimals}f}" for value in values]
 
 
-def test_the_quoted_answer_is_the_stored_one():
+def test_the_quoted_answer_is_the_stored_one_beside_the_strongest_rival():
     from dqlab.experiments._total_bits import proved
-    from dqlab.workbench._questions import stored
-    from dqlab.workbench._questions.catalogue import QUESTIONS
 
-    question = QUESTIONS["bits"]
-    workers = int(re.search(r"--question bits --vary --set workers=(\d+)", README)[1])
-    values = question.free(question.defaults | {"workers": workers})
-    plain = stored.find_answer("bits", values)
-    with_momentum = stored.find_answer("bits", values | {"momentum": True})
-    assert workers == 4 and f"`{stored.TABLE.source}`" in README
+    totals = proved.read_totals().both.unstack()
+    header, *rows = re.findall(r"^\|[^|]+\| (\w+) \| (\w+) \| (\w+) \|$", README, flags=re.M)
+    totals = totals[list(header)]
+    assert rows == [tuple(totals.loc[one].map("{:.0f}".format)) for one in (proved.NEWTON, proved.ADMM)]
+    assert totals.drop(proved.ADMM).min().equals(totals.loc[proved.NEWTON])
 
-    totals = proved.read_totals().both.map("{:,.0f}".format)
-    rows = re.findall(r"^\|[^|]+\| ([\d,]+) \| ([\d,]+) \|$", README, flags=re.M)
-    methods = [proved.FLOAT_LBFGS, proved.NEWTON, proved.ADMM]
-    assert rows == [(totals[one, "breast_cancer"], totals[one, "breast_cancer, 32 workers"]) for one in methods]
-    bound = re.search(r"needs about (\d+)", README)[1]
-    for answer in (plain, with_momentum):
-        assert answer.rows[0] == "ADMM, adaptive" and int(bound) == round(answer.band[1])
+
+def test_the_readme_stays_short():
+    assert len(README.encode()) <= 6000
 
 
 def test_the_card_is_drawn(tmp_path, monkeypatch):
