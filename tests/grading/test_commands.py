@@ -35,8 +35,8 @@ def test_making_the_public_copy(command, checkout):
     public = checkout.path.parent / "public"
     assert (public / "course/coursework/warm-up.ipynb").is_file() and os.access(public / ".ci/run", os.X_OK)
     assert not [path for path in public.rglob("*.ipynb") if b"BEGIN SOLUTION" in path.read_bytes()]
-    missing = [name for name in checkout.run("git ls-files").split() if not (public / name).is_file()]
-    assert missing == checkout.run("git ls-files book/coursework/masters tests/coursework").split()
+    missing = [name for name in checkout.run("git ls-files").splitlines() if not (public / name).is_file()]
+    assert missing == checkout.run("git ls-files book/coursework/masters tests/coursework").splitlines()
 
 
 @needs_masters
