@@ -38,7 +38,8 @@ def build_logistic_regression(alpha: float, **options):
     """Return scikit-learn's model with this penalty, which versions before 1.10 take as its inverse C."""
     from sklearn.linear_model import LogisticRegression
 
-    penalty = {"alpha": alpha} if "alpha" in LogisticRegression().get_params() else {"C": 1 / alpha}
+    inverse = 1 / alpha if alpha else float("inf")
+    penalty = {"alpha": alpha} if "alpha" in LogisticRegression().get_params() else {"C": inverse}
     if "l1_ratio" in options and LogisticRegression().get_params().get("penalty") == "l2":  # before 1.8
         penalty["penalty"] = "elasticnet"
     return LogisticRegression(**penalty, **options)
